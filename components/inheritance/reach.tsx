@@ -2,16 +2,19 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { Fragment, type ReactElement } from 'react';
-import { counted, reachText } from '../../lib/contract/reach-text.ts';
+import { counted, overrideText, reachText } from '../../lib/contract/reach-text.ts';
 import type { Reach } from '../../lib/contract/schemas/inheritance.ts';
+import { editId } from '../../lib/changes/edit.ts';
+import { isSecretKey, masksAmong } from '../../lib/contract/secrets.ts';
 import { covers } from '../../lib/contract/scope.ts';
-import { joinTruncated } from '../../lib/kernel/truncate.ts';
-import { usePolicies } from '../policies/environment.tsx';
+import { joinTruncated, truncateList } from '../../lib/kernel/truncate.ts';
+import { usePolicies, usePolicyOf } from '../policies/environment.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
 import { keys as queryKeys } from '../shell/queries/keys.ts';
 import { Link } from '../ui/link.tsx';
 import { Notice } from '../ui/notice.tsx';
+import { useInheritedIn } from './inherited.tsx';
 
 /** Instances come and go without an event. */
 const POLL_MS = 10_000;
@@ -59,14 +62,24 @@ function Consumers({ reach: { consumers } }: { readonly reach: Reach }): ReactEl
   );
 }
 
-/** Shows whom a change of some keys reaches; nothing unless the namespace is a source. */
-export function ReachNotice({
-  namespace,
-  changes,
-}: {
-  readonly namespace: string;
-  readonly changes: readonly { readonly key: string }[];
-}): ReactElement | null {
+type Changes = readonly { readonly key: string; readonly op?: string; readonly after?: unknown }[];
+
+function Overrides({ namespace, changes }: { readonly namespace: string; readonly changes: Changes }): ReactElement | null {
+  const inherited = useInheritedIn([namespace]);
+  const policyOf = usePolicyOf();
+  const texts = changes.flatMap(({ key, op, after }) => {
+    const entry = inherited.get(editId({ namespace, key }));
+    if (entry === undefined) return [];
+    const isSecret = [namespace, entry.namespace].some((one) =>
+      isSecretKey(masksAmong(policyOf(one), [...inherited.values()]), key, entry.value),
+    );
+    return overrideText(entry, op === 'delete' || after === null, isSecret);
+  });
+  return texts.length === 0 ? null : <Notice look="info" title={truncateList(texts, KEYS_NAMED_MAX).join('. ')} />;
+}
+
+/** Shows whom a change reaches in a source, and what it overrides or uncovers in a consumer. */
+export function ReachNotice({ namespace, changes }: { readonly namespace: string; readonly changes: Changes }): ReactElement | null {
   const { reach, error } = useReach(
     namespace,
     changes.map(({ key }) => key),
@@ -74,7 +87,7 @@ export function ReachNotice({
   if (error !== null)
     return <Notice look="warn" title={`${namespace} is shared, and the reach of this change is unknown: ${error.message}`} />;
   const text = reach === undefined ? null : reachText(reach);
-  if (reach === undefined || text === null) return null;
+  if (reach === undefined || text === null) return <Overrides namespace={namespace} changes={changes} />;
   return (
     <Notice look="info" live="polite" title={text}>
       <Consumers reach={reach} />

@@ -71,114 +71,137 @@ function run(namespace: string, at: number): () => string {
   return () => output.trim().replaceAll('\n', ' ');
 }
 
-describe.each([RAFT, POSTGRES].filter(({ isInstalled }) => isInstalled))('$title', ({ startStore }) => {
-  let store: Store | undefined;
-  beforeAll(async () => start((store = await startStore?.())));
-  afterAll(async () => {
-    await cluster.stop();
-    await store?.remove();
-    bed.remove();
-  });
-
-  test('a token of the source holds at a lagging node, across a move and a change of leader', async () => {
-    const reader = clientOf(viewerKey, 2);
-    const view = await until('the key is known there', async () => reader.subscribe(CART));
-    onTestFinished(() => view.close());
-    const move = async (): Promise<void> => {
-      await changeRegistry(cluster, '/routes', 'PUT', { prefix: 'cart', group: 'g' });
-      await movesEnd(cluster, node());
-    };
-    const lead = (id: string) => async (): Promise<unknown> =>
-      until(`${id} leads`, async () => {
-        for (const group of store === undefined ? ['default', 'g'] : ['default']) await clientOf().cluster.transferLeader(group, id);
-        return true;
-      });
-    for (const [at, event] of [lead('n1'), ...(store === undefined ? [move] : []), lead('n2')].entries()) {
-      await event();
-      await cluster.lab(node(2), { holdApply: true });
-      const value = `v${at}`;
-      const token = (await clientOf().config.put(SOURCE, 'v', { value })).meta.token ?? '';
-      const headers = { 'x-confman-min-version': token, 'x-confman-max-wait': '30s' };
-      const results = Promise.all([
-        view.atLeast(token, { timeoutMs: 30_000 }).then(() => view.get('v')),
-        cluster
-          .api(node(2), `/namespaces/${encodeURIComponent(CART)}/resolved?format=json&plain=true`, { key: viewerKey, headers })
-          .then(({ json }) => json['v']),
-      ]);
-      await until('they wait', async () => (await cluster.metric(node(2), 'confman_read_waiters')) > 0);
-      await cluster.lab(node(2), { holdApply: false });
-      expect(await results).toEqual([value, value]);
-    }
-  });
-
-  test('a bad value reaches one instance; a good one reaches all, and restarts none that overrides it', async () => {
-    await ok('put', SOURCE, 'v', 'good');
-    const instances = [CART, CART, SEARCH, SEARCH, WEB, OWN].map(run);
-    const starts = (): readonly string[] => instances.map((one) => one());
-    await until(
-      'all run',
-      async () => starts().every(Boolean) && (await clientOf().changeRequests.previewRollout(SOURCE)).data.instances === 6,
-    );
-    expect(await cli('put', SOURCE, 'v', 'bad', '--rollout', '--bake', '1s')).toMatch(/^refused [^]*rolled back/i);
-    await until('the canary is back', () => starts().every((one) => !one.endsWith('bad')));
-    expect(starts().filter((one) => one.includes('bad'))).toEqual(['good bad good']);
-
-    const request = { title: 'Better', operations: [{ op: 'put' as const, key: 'v', value: 'better' }] };
-    const { data } = await clientOf().changeRequests.create(SOURCE, request);
-    expect(await ok('requests', 'show', SOURCE, String(data.number))).toMatch(
-      /Reaches 3 inheriting namespaces with 5 running instances; 1 overrides it/,
-    );
-    await clientOf().changeRequests.publish(data, { iteration: 1, rollout: { bake: '1s', stages: [1, 100] } });
-    const rollout = await until('it has ended', async () => {
-      const { data: now } = await clientOf().changeRequests.rollout(data);
-      return now.state !== 'running' && now;
+for (const { title, isInstalled, startStore } of [RAFT, POSTGRES])
+  describe.runIf(isInstalled)(`inheritance ${title}`, () => {
+    let store: Store | undefined;
+    beforeAll(async () => start((store = await startStore?.())));
+    afterAll(async () => {
+      await cluster.stop();
+      await store?.remove();
+      bed.remove();
     });
-    expect(rollout.state, rollout.status).toBe('published');
-    const canaries = rollout.instances.filter(({ stage }) => stage === 1).map(({ service = '' }) => service);
-    expect(canaries.toSorted()).toEqual([CART, OWN, SEARCH, WEB].map((namespace) => `app@${namespace}`));
-    expect(starts().map((one) => one.replace('bad good ', ''))).toEqual([...Array.from({ length: 5 }, () => 'good better'), '80']);
-  });
 
-  test('get, ls and the agent resolve; export, promote, plan and the Consul port of a node mean own entries', async () => {
-    expect([await ok('get', CART, 'v'), await cli('get', CART, 'v', '--own')]).toEqual(['better', expect.stringMatching(/^refused/)]);
-    expect(await ok('ls', CART, '--values')).toMatch(/FROM[^]*\nport [^\n]*80\nv [^\n]*shared\/prod +better\n$/);
-    expect(await ok('ls', OWN)).toContain('overrides shared/prod');
-    expect(await ok('export', CART)).not.toContain('better');
-    await ok('put', 'cart/dev', 'port', '8080');
-    await ok('promote', CART, 'cart/dev', 'port', '--yes');
-    expect(await cli('promote', CART, 'cart/dev', 'v', '--yes')).toMatch(/^refused/);
-    expect((await fetch(`${node().url}/v1/kv/${CART}/v`, { headers: { 'x-consul-token': viewerKey } })).status).toBe(404);
+    test('a token of the source holds at a lagging node, across a move and a change of leader', async () => {
+      const reader = clientOf(viewerKey, 2);
+      const view = await until('the key is known there', async () => reader.subscribe(CART));
+      onTestFinished(() => view.close());
+      const move = async (): Promise<void> => {
+        await changeRegistry(cluster, '/routes', 'PUT', { prefix: 'cart', group: 'g' });
+        await movesEnd(cluster, node());
+      };
+      const lead = (id: string) => async (): Promise<unknown> =>
+        until(`${id} leads`, async () => {
+          for (const group of store === undefined ? ['default', 'g'] : ['default']) await clientOf().cluster.transferLeader(group, id);
+          return true;
+        });
+      for (const [at, event] of [lead('n1'), ...(store === undefined ? [move] : []), lead('n2')].entries()) {
+        await event();
+        await cluster.lab(node(2), { holdApply: true });
+        const value = `v${at}`;
+        const token = (await clientOf().config.put(SOURCE, 'v', { value })).meta.token ?? '';
+        const headers = { 'x-confman-min-version': token, 'x-confman-max-wait': '30s' };
+        const results = Promise.all([
+          view.atLeast(token, { timeoutMs: 30_000 }).then(() => view.get('v')),
+          cluster
+            .api(node(2), `/namespaces/${encodeURIComponent(CART)}/resolved?format=json&plain=true`, { key: viewerKey, headers })
+            .then(({ json }) => json['v']),
+        ]);
+        await until('they wait', async () => (await cluster.metric(node(2), 'confman_read_waiters')) > 0);
+        await cluster.lab(node(2), { holdApply: false });
+        expect(await results).toEqual([value, value]);
+      }
+    });
 
-    const agent = await startAgent(bed.cwd, envOf(viewerKey, 1), ['-n', OWN]);
-    onTestFinished(async () => void (await agent.stop()));
-    const path = `/api/v1/namespaces/${encodeURIComponent(OWN)}/resolved`;
-    const texts = await Promise.all(
-      [agent.url, node().url].map(async (url) =>
-        (await fetch(url + path, { headers: { 'x-confman-consistency': 'linearizable', authorization: `Bearer ${viewerKey}` } })).text(),
-      ),
-    );
-    expect(texts).toEqual([expect.stringContaining('"overrides":["shared/prod"]'), texts[0]]);
-    writeFileSync(join(bed.cwd, 'own.json'), '{"port":"81"}');
-    expect(await ok('apply', 'own.json', '-n', OWN, '--prune', '--yes')).toContain('v gets its inherited value');
-    expect(await (await fetch(`${agent.url}/v1/kv/${OWN}/v?raw&consistent`)).text()).toBe('better');
-    writeFileSync(join(bed.cwd, 'shared.json'), '{"v":"planned"}');
-    expect(await ok('plan', 'shared.json', '-n', SOURCE)).toMatch(/Reaches 4 inheriting namespaces[^]*own\/prod: 1 instance/);
-  });
+    test('a bad value reaches one instance; a good one reaches all, and restarts none that overrides it', async () => {
+      await ok('put', SOURCE, 'v', 'good');
+      const instances = [CART, CART, SEARCH, SEARCH, WEB, OWN].map(run);
+      const starts = (): readonly string[] => instances.map((one) => one());
+      await until(
+        'all run',
+        async () => starts().every(Boolean) && (await clientOf().changeRequests.previewRollout(SOURCE)).data.instances === 6,
+      );
+      expect(await cli('put', SOURCE, 'v', 'bad', '--rollout', '--bake', '1s')).toMatch(/^refused [^]*rolled back/i);
+      await until('the canary is back', () => starts().every((one) => !one.endsWith('bad')));
+      expect(starts().filter((one) => one.includes('bad'))).toEqual(['good bad good']);
 
-  test('a purge in the source leaves no old value, and the links survive a backup and its restore', async () => {
-    const { revision } = (await clientOf().config.put(SOURCE, 'v', { value: 'last' })).data;
-    await clientOf().config.purge(SOURCE, 'v', { revisions: [revision - 1] }, { confirm: SOURCE });
-    await ok('backup', 'all.confman-backup');
-    await cluster.stop();
-    cluster = await RealCluster.prepare({ nodes: 1, adminKey: cluster.adminKey, flags: keyFlags() });
-    expect((await confman(['restore-backup', join(bed.cwd, 'all.confman-backup'), ...node().spec.flags])).code).toBe(0);
-    node().start();
-    await cluster.ready();
-    const view = await clientOf(viewerKey).subscribe(WEB);
-    onTestFinished(() => view.close());
-    expect(view.entry('v')).toMatchObject({ value: 'last', namespace: SOURCE });
-    await expect(clientOf().namespaces.delete(SOURCE)).rejects.toMatchObject({ code: 'link-conflict' });
-    await view.atLeast((await clientOf().policies.delete(WEB)).meta.token ?? '');
-    expect([view.entry('v'), view.stale]).toEqual([undefined, false]);
+      const request = { title: 'Better', operations: [{ op: 'put' as const, key: 'v', value: 'better' }] };
+      const { data } = await clientOf().changeRequests.create(SOURCE, request);
+      expect(await ok('requests', 'show', SOURCE, String(data.number))).toMatch(
+        /Reaches 3 inheriting namespaces with 5 running instances; 1 overrides it/,
+      );
+      await clientOf().changeRequests.publish(data, { iteration: 1, rollout: { bake: '1s', stages: [1, 100] } });
+      const rollout = await until('it has ended', async () => {
+        const { data: now } = await clientOf().changeRequests.rollout(data);
+        return now.state !== 'running' && now;
+      });
+      expect(rollout.state, rollout.status).toBe('published');
+      const canaries = rollout.instances.filter(({ stage }) => stage === 1).map(({ service = '' }) => service);
+      expect(canaries.toSorted()).toEqual([CART, OWN, SEARCH, WEB].map((namespace) => `app@${namespace}`));
+      expect(starts().map((one) => one.replace('bad good ', ''))).toEqual([...Array.from({ length: 5 }, () => 'good better'), '80']);
+    });
+
+    test('the rollout of a reset does not publish a value that its source got meanwhile', async () => {
+      const { config, changeRequests } = clientOf();
+      await config.put(WEB, 'v', { value: 'better' });
+      const view = await clientOf(viewerKey).subscribe(WEB, { apply: () => undefined });
+      onTestFinished(() => view.close());
+      await until('it is connected', async () => (await changeRequests.previewRollout(WEB)).data.instances === 1);
+      const { data } = await changeRequests.create(WEB, { title: 'Reset', operations: [{ op: 'delete', key: 'v' }] });
+      await changeRequests.publish(data, { iteration: 1, rollout: { bake: '1s' } });
+      const stopped = async (text: string) =>
+        until(text, async () => {
+          const { data: now } = await changeRequests.rollout(data);
+          return (now.state === 'published' || now.status.includes(text)) && now;
+        });
+      const { id } = await stopped('advance publishes');
+      await config.put(SOURCE, 'v', { value: 'bad' });
+      await changeRequests.controlRollout(data, { id, action: 'advance' });
+      expect([(await stopped('is untested')).state, view.get('v')]).toEqual(['paused', 'better']);
+      await changeRequests.close(data, { iteration: 1 });
+      await config.put(SOURCE, 'v', { value: 'better' });
+    });
+
+    test('get, ls and the agent resolve; export, promote, plan and the Consul port of a node mean own entries', async () => {
+      expect([await ok('get', CART, 'v'), await cli('get', CART, 'v', '--own')]).toEqual(['better', expect.stringMatching(/^refused/)]);
+      expect(await ok('ls', CART, '--values')).toMatch(/FROM[^]*\nport [^\n]*80\nv [^\n]*shared\/prod +better\n$/);
+      expect(await ok('ls', OWN)).toContain('overrides shared/prod');
+      expect(await ok('export', CART)).not.toContain('better');
+      await ok('put', 'cart/dev', 'port', '8080');
+      await ok('promote', CART, 'cart/dev', 'port', '--yes');
+      expect(await cli('promote', CART, 'cart/dev', 'v', '--yes')).toMatch(/^refused/);
+      expect((await fetch(`${node().url}/v1/kv/${CART}/v`, { headers: { 'x-consul-token': viewerKey } })).status).toBe(404);
+
+      const agent = await startAgent(bed.cwd, envOf(viewerKey, 1), ['-n', OWN]);
+      onTestFinished(async () => void (await agent.stop()));
+      const path = `/api/v1/namespaces/${encodeURIComponent(OWN)}/resolved`;
+      const texts = await Promise.all(
+        [agent.url, node().url].map(async (url) =>
+          (await fetch(url + path, { headers: { 'x-confman-consistency': 'linearizable', authorization: `Bearer ${viewerKey}` } })).text(),
+        ),
+      );
+      expect(texts).toEqual([expect.stringContaining('"overrides":["shared/prod"]'), texts[0]]);
+      writeFileSync(join(bed.cwd, 'own.json'), '{"port":"81"}');
+      expect(await ok('apply', 'own.json', '-n', OWN, '--prune', '--yes')).toContain('v then inherits from shared/prod: "better"');
+      expect(await (await fetch(`${agent.url}/v1/kv/${OWN}/v?raw&consistent`)).text()).toBe('better');
+      writeFileSync(join(bed.cwd, 'shared.json'), '{"v":"planned"}');
+      expect(await ok('plan', 'shared.json', '-n', SOURCE)).toMatch(/Reaches 3 inheriting namespaces[^]*own\/prod: 1 instance/);
+    });
+
+    test('a purge in the source leaves no old value, and the links survive a backup and its restore', async () => {
+      const { revision } = (await clientOf().config.put(SOURCE, 'v', { value: 'last' })).data;
+      await clientOf().config.delete(WEB, 'v');
+      await clientOf().config.purge(SOURCE, 'v', { revisions: [revision - 1] }, { confirm: SOURCE });
+      await ok('backup', 'all.confman-backup');
+      await cluster.stop();
+      cluster = await RealCluster.prepare({ nodes: 1, adminKey: cluster.adminKey, flags: keyFlags() });
+      expect((await confman(['restore-backup', join(bed.cwd, 'all.confman-backup'), ...node().spec.flags])).code).toBe(0);
+      node().start();
+      await cluster.ready();
+      const view = await clientOf(viewerKey).subscribe(WEB);
+      onTestFinished(() => view.close());
+      expect(view.entry('v')).toMatchObject({ value: 'last', namespace: SOURCE });
+      await expect(clientOf().namespaces.delete(SOURCE)).rejects.toMatchObject({ code: 'link-conflict' });
+      await view.atLeast((await clientOf().policies.delete(WEB)).meta.token ?? '');
+      expect([view.entry('v'), view.stale]).toEqual([undefined, false]);
+    });
   });
-});

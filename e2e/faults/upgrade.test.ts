@@ -1,4 +1,6 @@
 /** A rolling upgrade: node by node, under load, from each release to a program of the next level. */
+import { execFileSync } from 'node:child_process';
+import { dirname, join } from 'node:path';
 import { cp, rename, rm } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
@@ -40,6 +42,10 @@ async function moreWritten(load: Load, count: number): Promise<void> {
   await until(`${goal} writes are acknowledged`, () => load.acknowledged >= goal);
 }
 
+async function setPolicy(node: NodeProcess, path: string, body: object): ReturnType<RealCluster['api']> {
+  return cluster.api(node, `/namespaces/${path}/policy`, { method: 'PUT', body, headers: { 'x-confman-max-wait': '1s' } });
+}
+
 async function levelAt(node: NodeProcess): Promise<number> {
   return (await cluster.status(node)).cluster.level;
 }
@@ -73,6 +79,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
         node.start();
         await cluster.ready();
         if (node !== cluster.nodes[0]) continue;
+        expect((await setPolicy(node, 'shared', { sharedWith: ['heir'] })).json['code']).toBe('level-too-low');
         const agreements = (): number => node.logged('states-equal').filter((line) => String(line['nodes']) === 'n1,n2,n3').length;
         const before = agreements();
         await until('both versions compute the same state hash', () => agreements() > before);
@@ -92,6 +99,18 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
       (await cluster.status(last)).nodes.every(({ version }) => version === next.version),
     );
     await expectAllWritten(cluster, load);
+  });
+
+  test('can then link namespaces, of which a client of the release keeps reading own entries', async () => {
+    const node = cluster.node('n1');
+    for (const namespace of ['shared', 'heir']) await cluster.put(node, namespace, namespace, 'v');
+    await setPolicy(node, 'shared', { sharedWith: ['heir'] });
+    await setPolicy(node, 'heir', { inherits: ['shared'] });
+    expect((await cluster.api(node, '/namespaces/heir/resolved?format=json&plain=true')).json).toEqual({ heir: 'v', shared: 'v' });
+    const env = { PATH: process.env['PATH'], HOME: cluster.folder, CONFMAN_ENDPOINT: node.url, CONFMAN_KEY: cluster.adminKey };
+    const args = [join(dirname(previous.program), 'cli.mjs'), 'ls', 'heir', '-o', 'json'];
+    const listed = execFileSync(process.execPath, args, { env: env as unknown as NodeJS.ProcessEnv, encoding: 'utf8' });
+    expect(JSON.parse(listed)).toMatchObject([{ key: 'heir' }]);
   });
 
   test('takes no program back that does not know the level, whatever its data says', async () => {

@@ -27,6 +27,7 @@ export const SCREENSHOTS: readonly Screenshot[] = [
   { name: 'new-key-light', path: paths.service(SERVICE), loaded: 'db/pool-size', prepare: newKey },
   { name: 'review-light', path: paths.service(SERVICE), loaded: 'db/pool-size', prepare: review },
   { name: 'entries-light', path: paths.namespace(PROD), loaded: 'up to date' },
+  { name: 'reach-light', path: paths.namespace('shop/shared/prod'), loaded: 'Inherited by 3', prepare: reach },
   { name: 'text-light', path: paths.text(PROD), loaded: 'currency', prepare: editor },
   { name: 'entry-light', path: paths.entry(PROD, 'db/pool-size'), loaded: 'up to date' },
   { name: 'change-light', path: paths.changes(PROD), loaded: 'Revert', prepare: editor },
@@ -107,4 +108,11 @@ async function newService(page: Page): Promise<void> {
   await page.getByLabel('Name', { exact: true }).fill('shop/shipping');
   await page.getByRole('textbox', { name: /^Document/ }).fill('CARRIER=dhl\nMAX_WEIGHT_KG=30\nTRACKING=true\n');
   await page.getByText('New 3').waitFor();
+}
+
+async function reach(page: Page): Promise<void> {
+  const table = new ServicePage(page);
+  await table.edit('broker/url', 'amqps://broker-2.prod.example');
+  await table.review.click();
+  await table.dialog.getByText(/^Reaches/).waitFor();
 }

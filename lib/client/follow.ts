@@ -30,7 +30,7 @@ export type FollowItem =
 export async function* follow(exchange: Exchange, namespace: string, options: FollowOptions): AsyncGenerator<FollowItem, void, undefined> {
   const { prefix, restricted, signal } = options;
   const { environment, subscriptions } = exchange;
-  const source = new SnapshotSource(exchange, namespace, { prefix, restricted });
+  const source = new SnapshotSource(exchange, namespace, { prefix, restricted, inherit: false });
   const saving = new Throttle(environment);
   const close = (): void => {
     saving.flush();

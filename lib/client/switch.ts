@@ -41,7 +41,7 @@ function switchOf(from: Snapshot, to: Snapshot, uses: Switch['uses']): Namespace
   };
 }
 
-/** Each layer is paced by its own namespace, as far as its changes show. A change of the links counts as a write to the consumer. */
+/** Each layer is paced by its own namespace, as far as its changes show. A paced write to a source and a change of the links also count as writes to the consumer, whose own limit then holds. */
 function switchesOf(from: Snapshot, to: Snapshot, uses: Switch['uses']): readonly NamespaceSwitch[] {
   if (from.layers === undefined && to.layers === undefined) return [switchOf(from, to, uses) ?? []].flat();
   const shows = (_: string, key: string): boolean => differs(from, to, key) && (uses?.(to.namespace, key) ?? true);
@@ -55,7 +55,13 @@ function switchesOf(from: Snapshot, to: Snapshot, uses: Switch['uses']): readonl
   const parts = layersOf(to).map((layer) =>
     switchOf(layersOf(from).find(({ namespace }) => namespace === layer.namespace) ?? publishedOf(layer), layer, shows),
   );
-  return [relinked, ...parts].flatMap((part) => part ?? []);
+  const found = [relinked, ...parts].flatMap((part) => part ?? []);
+  const written = found.flatMap(({ keys }) => (keys === undefined ? [] : [keys]));
+  if (written.length === 0) return found;
+  const keys = [...new Set(written.flat())];
+  const isAny = keys.length > SWITCH_KEYS_MAX || written.some(({ length }) => length === 0);
+  const { namespace } = to;
+  return [...found, { ...found.findLast((part) => part.namespace === namespace), namespace, keys: isAny ? [] : keys }];
 }
 
 /** The namespaces in which the switch may need a permit. */

@@ -227,7 +227,7 @@ test('every route is declared once, and what changes something is no GET', () =>
     if (route.kind === 'write' && route.id !== 'finishSignIn') expect(route.method).not.toBe('GET');
     if (route.right === 'open')
       expect(route.path).toMatch(
-        /^\/(?:health(?:\/ready|\/readable)?|api\/v1\/(?:session(?:\/start|\/callback|\/password)?|cluster\/join|keys\/recover))$/,
+        /^\/(?:health(?:\/ready|\/readable)?|api\/v1\/(?:session(?:\/start|\/callback|\/password|\/invitation)?|cluster\/join|keys\/recover))$/,
       );
     // Neither `backup` nor `tryAccess` changes anything. A backup uses POST so that no link or image can start one, and `tryAccess` needs a
     // body.

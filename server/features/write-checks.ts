@@ -18,6 +18,7 @@ import {
   withApprovals,
 } from './change-requests/validate.ts';
 import { requireUnlinked } from './inheritance/link-rules.ts';
+import { requireTestedResets } from './inheritance/resets.ts';
 import { checkProtection } from './policies/protection.ts';
 import { blindPuts, checkRestrictedWrite } from './restricted/writes.ts';
 import { checkAdvance, checkDirectRollout, planOf, requirePlan } from './rollouts/policy.ts';
@@ -66,6 +67,8 @@ async function checkRequestCommand(services: Services, call: WriteCall, body: St
   const keys = changes.map(({ key }) => key);
   const approvals = requireApprovals(services, body, read, keys);
   if (body.type === 'step-change' || body.emergency === null) requirePlan(services, namespace, keys, planOf(body, read.data));
+  const isRollingOut = body.type === 'publish-change' ? body.rollout !== undefined : body.step.kind === 'rollout-stage';
+  if (isRollingOut) await requireTestedResets(services, call, { namespace, changes }, read.data.rollout?.startedMs ?? Infinity);
   await checkStoredChanges(services, call, namespace, changes);
   const blinded = body.type === 'publish-change' ? { ...body, ...blindPuts(services, namespace, changes) } : body;
   checkProtection(services, call, namespace, deletedKeys(changes), false);

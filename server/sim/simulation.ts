@@ -127,13 +127,8 @@ export class Simulation {
     const created = groups.map((_, place) => CREATED_AT + place * CREATED_EVERY);
     const epoch: GroupLister['epoch'] = (main) => created.filter((index) => index <= main.applied().index).length;
     // Only roles change in these worlds: the members are those of the beginning.
-    const row = (id: string, main: StateMachine): ListedGroup => ({
-      id,
-      members: null,
-      first: main.members().map(({ readReplica: _role, ...member }) => member),
-      level: 1,
-      removed: false,
-    });
+    const firstOf = (main: StateMachine): ListedGroup['first'] => main.members().map(({ readReplica: _role, ...member }) => member);
+    const row = (id: string, main: StateMachine): ListedGroup => ({ id, members: null, first: firstOf(main), level: 1, removed: false });
     return { epoch, list: (main) => ({ epoch: epoch(main), groups: groups.slice(0, epoch(main)).map((id) => row(id, main)) }) };
   }
 

@@ -134,12 +134,11 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
 async function deleteSource(reader: Reader, namespace: string): Promise<void> {
   const { namespaces, policies } = reader.client;
   const left = await unlessMissing(namespaces.get(namespace, LATEST));
-  if (left !== null && left.entries > 0)
-    return toast({ look: 'bad', title: `${namespace} was not deleted, because it got new keys during the rename` });
-  if (left !== null) await namespaces.delete(namespace, { confirm: namespace });
-  // A link of the old name would keep its sources from being deleted.
+  if (left === null) return;
+  if (left.entries > 0) return toast({ look: 'bad', title: `${namespace} was not deleted, because it got new keys during the rename` });
   if ((await policies.get(namespace, LATEST)).data.own?.policy?.inherits !== undefined)
     await updatePolicy(reader, namespace, (policy) => ({ ...policy, inherits: undefined }));
+  await namespaces.delete(namespace, { confirm: namespace });
 }
 
 function renameTexts(from: string, to: string): Record<'title' | 'lead' | 'message' | 'submit' | 'done', string> {

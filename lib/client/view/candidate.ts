@@ -93,9 +93,9 @@ export class Candidate {
     return others.length === changes.length && !this.#parts.state.head.deleted ? changes : [...others, ...this.#drop()];
   }
 
-  /** The trial of the candidate in `snapshot`, unless it has ended. */
-  trial(snapshot: Snapshot | null): Trial | undefined {
-    return snapshot?.rollout?.id === this.id ? this.#current?.trial : undefined;
+  /** The trial of a rollout's candidate, unless it has ended. */
+  trial(id: string): Trial | undefined {
+    return id === this.id ? this.#current?.trial : undefined;
   }
 
   decline(id: string, why: RejectionReason | 'unaffected' | 'left', failure?: Failure): void {

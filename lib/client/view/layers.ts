@@ -12,7 +12,7 @@ import { type ConfmanError, isConfmanError } from '../errors.ts';
 import type { FullEntry } from '../resources/config.ts';
 import type { CallOptions } from '../types.ts';
 import { Layer, type LayerParts } from './layer.ts';
-import { ID_SEPARATOR, commonToken, isWithoutEffect, mergeLayers } from './merge.ts';
+import { ID_SEPARATOR, commonToken, completeUpTo, coveringToken, isWithoutEffect, mergeLayers } from './merge.ts';
 import type { UsageReport } from './reporter.ts';
 import type { Listed, Loaded } from './source.ts';
 import { type EntryChange, type Snapshot, differences } from './state.ts';
@@ -24,10 +24,17 @@ interface LayersParts extends Omit<LayerParts, 'onChange' | 'onList'> {
 
 /** Deletions that wait for the other layers. */
 interface Barrier {
-  /** By key, the layer that has deleted it. */
+  /** By key, the layer that has deleted it. A change of the links counts as the deletion of a key that cannot exist. */
   readonly deleted: Map<string, Layer>;
   readonly waiting: Set<() => void>;
   error: ConfmanError | null;
+}
+
+interface Tokens {
+  /** The tokens from which they are computed. */
+  readonly of: string;
+  readonly complete: string | null;
+  readonly token: string | null;
 }
 
 export class Layers {
@@ -38,6 +45,8 @@ export class Layers {
   #shown: Snapshot | null = null;
   #barrier: Barrier | null = null;
   #isLeaving = false;
+  #relinks = 0;
+  #known: Tokens | null = null;
 
   constructor(parts: LayersParts, first: Listed) {
     this.#parts = parts;
@@ -93,8 +102,22 @@ export class Layers {
 
   get head(): Pick<Snapshot, 'token' | 'confirmedAtMs'> {
     if (this.#shown === null) return this.#own.state.head;
-    if (this.#barrier !== null) return this.#shown;
-    return { token: commonToken(this.#all.map(({ state }) => state.head.token)), confirmedAtMs: this.#shown.confirmedAtMs };
+    return { token: this.#tokens(this.#shown).token, confirmedAtMs: this.#shown.confirmedAtMs };
+  }
+
+  /** Version up to which every layer has all changes. */
+  get completeUpTo(): string | null {
+    if (this.#shown === null) return this.#own.state.head.token;
+    return this.#tokens(this.#shown).complete;
+  }
+
+  /** An agent asks at every read, so the result is kept until a layer advances. */
+  #tokens(shown: Snapshot): Tokens {
+    const heads = this.#barrier === null ? this.#all.map(({ state }) => state.head.token) : [completeUpTo(shown)];
+    const of = [shown.token, ...heads].join(' ');
+    if (this.#known?.of === of) return this.#known;
+    const complete = commonToken(heads);
+    return (this.#known = { of, complete, token: coveringToken([complete, shown.token]) });
   }
 
   /** A source may learn that it is unlinked a moment before the own layer does, which then removes it. */
@@ -140,7 +163,7 @@ export class Layers {
   /** The trials of the candidates in a snapshot, unless it has been superseded by others. */
   trials(snapshot: Snapshot | null): readonly Trial[] {
     if (snapshot?.rollout?.id !== this.id) return [];
-    return (snapshot.layers ?? [snapshot]).flatMap((part) => this.#all.flatMap(({ candidate }) => candidate.trial(part) ?? []));
+    return snapshot.rollout.id.split(ID_SEPARATOR).flatMap((id) => this.#all.flatMap(({ candidate }) => candidate.trial(id) ?? []));
   }
 
   decline(id: string, why: RejectionReason | 'unaffected', failure?: Failure): void {
@@ -161,7 +184,7 @@ export class Layers {
         for (const { reporter } of this.#sources) reporter.report({ ...usage, version: '0:0', pinned: undefined });
     }
     for (const { namespace, token } of used?.layers ?? [])
-      this.#all.find((layer) => layer.namespace === namespace)?.reporter.report({ ...usage, version: token ?? '0:0', pinned: undefined });
+      this.#all.find((layer) => layer.namespace === namespace)?.reporter.report({ ...usage, version: token ?? '0:0' });
   }
 
   #open(listed: Listed): Layer {
@@ -177,6 +200,9 @@ export class Layers {
       typeof one === 'string' ? before.filter(({ namespace }) => namespace === one) : this.#open(one),
     );
     for (const layer of before) if (!this.#sources.includes(layer)) layer.close();
+    // The new links may rely on writes to a source that its stream has yet to deliver.
+    const isOther = before.length !== this.#sources.length || before.some((layer, at) => layer !== this.#sources[at]);
+    if (isOther && before.some((layer) => this.#sources.includes(layer))) this.#hold([`\0${++this.#relinks}`], this.#own);
     for (const layer of this.#sources.filter((one) => !before.includes(one))) {
       if (this.#isLeaving) void layer.candidate.leave();
       void layer.feed.run();
@@ -191,14 +217,21 @@ export class Layers {
     const isShown = (key: string): boolean =>
       [this.#shown, this.published()].every((one) => one?.entries.get(key)?.namespace === layer.namespace);
     const deleted = this.#sources.length === 0 ? [] : changes.filter(({ key, entry }) => entry === null && isShown(key));
-    if (deleted.length > 0 && !this.#own.state.head.deleted) {
-      const isFirst = this.#barrier === null;
-      this.#barrier ??= { deleted: new Map(), waiting: new Set(), error: null };
-      for (const { key } of deleted) this.#barrier.deleted.set(key, layer);
-      if (isFirst) void this.#catchUp(this.#barrier);
-    }
+    if (deleted.length > 0 && !this.#own.state.head.deleted)
+      this.#hold(
+        deleted.map(({ key }) => key),
+        layer,
+      );
     if (this.#barrier === null) this.#show();
     else if (this.#barrier.error !== null) this.#withdraw();
+  }
+
+  /** Shows nothing new until the layers other than `by` have caught up. */
+  #hold(keys: readonly string[], by: Layer): void {
+    const isFirst = this.#barrier === null;
+    this.#barrier ??= { deleted: new Map(), waiting: new Set(), error: null };
+    for (const key of keys) this.#barrier.deleted.set(key, by);
+    if (isFirst) void this.#catchUp(this.#barrier);
   }
 
   /** Ends, because only the keys that were shown at its start can be deleted, and each is waited for once. */

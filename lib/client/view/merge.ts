@@ -1,5 +1,5 @@
 /** Resolves the snapshots of layers to one. Pure. */
-import { formatToken, parseToken } from '../../contract/token.ts';
+import { TokenError, formatToken, mergeTokens, parseToken } from '../../contract/token.ts';
 import type { Snapshot } from './state.ts';
 
 /** Joins the ids of the rollouts whose candidates a snapshot has at the same time. */
@@ -17,13 +17,29 @@ export function commonToken(tokens: readonly (string | null)[]): string | null {
   return common.length === 0 ? null : formatToken(common);
 }
 
+/** The earliest version that includes all the tokens. After a restore they may contradict each other, and the last one counts. */
+export function coveringToken(tokens: readonly (string | null)[]): string | null {
+  const given = tokens.filter((token) => token !== null);
+  try {
+    return given.length === 0 ? null : formatToken(given.map((token) => parseToken(token)).reduce((all, one) => mergeTokens(all, one)));
+  } catch (error) {
+    if (error instanceof TokenError) return given.at(-1) ?? null;
+    throw error;
+  }
+}
+
+/** Version up to which a snapshot has every change. Its `token` covers its values, and is later if its layers are at different versions. */
+export function completeUpTo({ layers, token }: Snapshot): string | null {
+  return layers === undefined ? token : commonToken(layers.map((layer) => layer.token));
+}
+
 function resolve(own: Snapshot, layers: readonly Snapshot[], rollout?: Snapshot['rollout']): Snapshot {
   const { namespace, deleted, fromCache } = own;
   return {
     namespace,
     deleted,
     fromCache,
-    token: commonToken(layers.map(({ token }) => token)),
+    token: coveringToken(layers.map(({ token }) => token)),
     entries: deleted ? own.entries : new Map(layers.flatMap(({ entries }) => [...entries])),
     get confirmedAtMs() {
       return Math.min(...layers.map((layer) => (layer.rollout?.published ?? layer).confirmedAtMs));

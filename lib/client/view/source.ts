@@ -218,7 +218,11 @@ export class SnapshotSource {
   async #load(): Promise<Snapshot | null> {
     const cache = this.#cache;
     if (cache === null) return null;
-    const first = (await cache.load(snapshotPath(this.#namespace, this.#options))) ?? (await cache.load(this.#listPath(undefined)));
+    const first =
+      (await cache.load(snapshotPath(this.#namespace, this.#options))) ??
+      // Earlier releases saved own entries under the name that resolved ones have now.
+      (await cache.load(snapshotPath(this.#namespace, { ...this.#options, inherit: true }))) ??
+      (await cache.load(this.#listPath(undefined)));
     if (first === null) return null;
     const pages: Page<FullEntry>[] = [];
     for (let kept: KeptAnswer | null = first; kept !== null;) {
@@ -243,7 +247,7 @@ export class SnapshotSource {
     const entries = new Map(
       pages
         .flatMap(({ items }) => items)
-        .filter(({ restricted }) => restricted !== true)
+        .filter(({ restricted, namespace }) => restricted !== true && (this.#options.inherit !== false || namespace === this.#namespace))
         .map((entry) => [entry.key, entry]),
     );
     return { namespace: this.#namespace, token, entries, confirmedAtMs, deleted: false, fromCache: false };

@@ -11,6 +11,7 @@ import { Acceptance } from './acceptance.ts';
 import { Fallback } from './fallback.ts';
 import { includes } from './freshness.ts';
 import { Layers } from './layers.ts';
+import { completeUpTo } from './merge.ts';
 import { type SubscribeOptions, checkOptions } from './options.ts';
 import type { UsageReport } from './reporter.ts';
 import { type Loaded, SnapshotSource } from './source.ts';
@@ -119,9 +120,15 @@ export class View {
     return this.#fallback.snapshot();
   }
 
-  /** Version up to which the view has every change. */
+  /** Version of what the view shows. A read that requires it gets nothing older. */
   get token(): string | null {
     return (this.#fallback.inUse ?? this.#layers.head).token;
+  }
+
+  /** Version up to which the view has every change. It is earlier than `token` only while its layers are at different versions. */
+  get completeUpTo(): string | null {
+    const good = this.#fallback.inUse;
+    return good === null ? this.#layers.completeUpTo : completeUpTo(good);
   }
 
   /** Time since the cluster last confirmed the view. A healthy stream does that every 5 s. */
@@ -168,7 +175,7 @@ export class View {
    */
   async atLeast(token: string, options: Pick<CallOptions, 'signal' | 'timeoutMs'> = {}): Promise<void> {
     await this.#layers.atLeast(token, options);
-    if (this.fallback === null || includes(this.token, token)) return;
+    if (this.fallback === null || includes(this.completeUpTo, token)) return;
     const message = `the view of ${this.namespace} shows last known good values, because ${failureText(this.fallback)} with the published ones`;
     throw new ConfmanError('on-fallback', message);
   }

@@ -86,7 +86,7 @@ const fields = {
   emergency: z.boolean().optional().meta({ description: '`false`: not even administrators can publish without approvals' }),
   inherits: z
     .array(NamespaceName)
-    .max(SOURCES_MAX)
+    .max(SOURCES_MAX, { error: `a namespace inherits from at most ${SOURCES_MAX} others` })
     .refine((sources) => new Set(sources).size === sources.length, { error: 'name each namespace once' })
     .optional()
     .meta({ description: 'Namespaces whose values exactly this namespace inherits. Later ones win, and its own entries last' }),

@@ -33,7 +33,7 @@ export const namespaceRoutes = [
     description: 'Returns its description, owner and number of entries.',
     answers: { 200: { description: 'The namespace', schema: entries.Namespace } },
     handle: async (context) => {
-      const { read, headers } = await tellingSources(context, async () => getNamespace(context.api.services, context.call, context.params));
+      const { read, headers } = await tellingSources(context, async (call) => getNamespace(context.api.services, call, context.params));
       return readAnswer(read, headers);
     },
   }),

@@ -110,8 +110,8 @@ export const entryRoutes = [
     query: queries.ListEntriesQuery,
     answers: { 200: { description: 'A page of entries', schema: entries.EntryList } },
     handle: async (context) => {
-      const { api, call, params, query } = context;
-      const { read, headers } = await tellingSources(context, async () =>
+      const { api, params, query } = context;
+      const { read, headers } = await tellingSources(context, async (call) =>
         listEntries(api.services, call, { namespace: params.namespace, ...query }),
       );
       const { data } = read;

@@ -3,7 +3,7 @@ import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
 import { CONSUMERS_MAX } from '../../../lib/contract/inheritance.ts';
 import { type PolicyContent, type PolicyOf, reviewInForce } from '../../../lib/contract/policy.ts';
 import { counted } from '../../../lib/contract/reach-text.ts';
-import { pacingInForce, rolloutInForce } from '../../../lib/contract/rollouts.ts';
+import { pacingInForce, planMs, rolloutInForce } from '../../../lib/contract/rollouts.ts';
 import { covers } from '../../../lib/contract/scope.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { mayIn } from '../../auth/principal.ts';
@@ -32,9 +32,11 @@ function named({ principal }: Call, consumers: readonly string[]): string {
   return joinTruncated([...(hidden === 0 ? [] : [`${counted(hidden, 'namespace')} that you cannot read`]), ...names], NAMED_MAX);
 }
 
-/** @throws ServiceError `link-conflict` if the namespace is a source */
+/** @throws ServiceError `link-conflict` if the namespace is a source or a consumer. A deletion would change resolved values unchecked. */
 export function requireUnlinked({ rules }: Rules, call: Call, namespace: string): void {
-  const consumers = rules.consumers(namespace);
+  const [sources, consumers] = [rules.sources(namespace), rules.consumers(namespace)];
+  if (sources.length > 0)
+    throw new ServiceError('link-conflict', `${namespace} inherits from ${sources.join(', ')}: remove inherits from its policy first`);
   if (consumers.length === 0) return;
   throw new ServiceError('link-conflict', `${namespace} is inherited by ${named(call, consumers)}: remove it from their inherits first`);
 }
@@ -43,7 +45,7 @@ function linkFault({ rules }: Rules, consumer: string, source: string): string |
   const others = rules.consumers(source).filter((one) => one !== consumer);
   if (source === consumer) return `${consumer} cannot inherit from itself`;
   if (!covers(rules.policyOf(source)?.sharedWith ?? [], consumer))
-    return `${source} is not shared with ${consumer}: its administrator has to add that to sharedWith`;
+    return `${source} is not shared with ${consumer}: check its name, or have its administrator add that to sharedWith`;
   if (rules.sources(source).length > 0) return `${source} inherits values itself, and links do not chain: name its sources too`;
   if (rules.consumers(consumer).length > 0) return `others inherit from ${consumer}, and links do not chain`;
   return others.length < CONSUMERS_MAX ? null : `${source} has ${CONSUMERS_MAX} consumers, which is the limit`;
@@ -61,6 +63,10 @@ function demands(namespace: string, policyOf: PolicyOf, keys: readonly string[])
     [Number(isRequired), 'a rollout'],
     [Number(isRequired && plan.requireHealthCheck === true), 'health checks in rollouts'],
     [instances, `${counted(instances, 'instance')} in rollouts`],
+    [isRequired ? planMs(plan.bake) : 0, `a bake time of ${plan.bake}`],
+    [isRequired ? plan.stages.length : 0, counted(plan.stages.length, 'stage')],
+    [isRequired ? 100 - (plan.stages[0] ?? 100) : 0, `a first stage of at most ${plan.stages[0]}%`],
+    [Number(isRequired && plan.healthUrl !== undefined), 'a health URL in rollouts'],
     [Number(pacingInForce(namespace, policyOf, keys) !== null), 'paced writes'],
     [Number(!emergency && (approvals > 0 || isRequired)), 'a ban on emergency publications'],
   ];

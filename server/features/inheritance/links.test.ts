@@ -29,7 +29,7 @@ test('has no chains, and keeps a linked source shared and in existence', async (
   await expect(policies.delete('shared')).rejects.toMatchObject(refusal('link-conflict', 'stay shared with shop'));
   const owner = client(await keyOf({ role: 'admin', scope: ['shared'] }));
   await expect(owner.namespaces.delete('shared')).rejects.toMatchObject(refusal('link-conflict', '1 namespace that you cannot read'));
-  await namespaces.delete('shop');
+  await expect(namespaces.delete('shop')).rejects.toMatchObject(refusal('link-conflict', 'remove inherits from its policy first'));
   await policies.delete('shop');
   expect((await namespaces.delete('shared')).data.entriesDeleted).toBe(1);
 });
@@ -49,6 +49,10 @@ test('validates a source against the schemas of its consumers, which it names on
   const request = { title: 'x', operations: [{ op: 'put' as const, key: 'broker', value: 'x' }] };
   await expect(owner.changeRequests.create('shared', request)).rejects.toMatchObject({ code: 'schema-mismatch' });
   expect((await client().config.put('shared', 'pin', { value: '5678' })).data.revision).toBe(2);
+  await save('shop', { ...LINKED, schemas: [{ keys: 'broker', schema: { pattern: '^amqps' } }] });
+  expect(await client().policies.mismatches('shop').all()).toMatchObject([{ namespace: 'shared', key: 'broker' }]);
+  const { data } = await save('shared', { ...SHARED, restricted: ['pin', 'broker'] }, { dryRun: true });
+  expect(data.warnings).toContainEqual(expect.stringContaining('subscribers that inherit from shared'));
 });
 
 test('a required key may become inherited, and then stays', async () => {
@@ -68,6 +72,8 @@ test.each<[string, Policy]>([
   ['2 approvals', { review: { approvals: 2 } }],
   ['a rollout', { rollout: { required: true } }],
   ['health checks in rollouts', { rollout: { required: true, requireHealthCheck: true } }],
+  ['a bake time of 1h', { rollout: { required: true, bake: '1h' } }],
+  ['5 stages', { rollout: { required: true, stages: [1, 2, 3, 4, 100] } }],
   ['paced writes', { rollout: { paceWrites: true } }],
   ['a ban on emergency publications', { review: { approvals: 1 }, emergency: false }],
 ])('a source has to require %s if a consumer does', async (demand, rule) => {

@@ -88,8 +88,6 @@ export async function relink(services: RolloutServices, caller: Call, edit: Edit
   const added = is.filter((source) => !was.includes(source));
   const absent = added.length === 0 ? undefined : [path, ...added].find((namespace) => layers.get(namespace)?.exists !== true);
   if (absent !== undefined) throw new ServiceError('link-conflict', `there is no namespace ${absent}: create it first`);
-  // A deleted namespace resolves to nothing, whatever its links are.
-  if (layers.get(path)?.exists !== true) return { warnings: [] };
   const warnings: string[] = [];
   for (const layer of is.flatMap((source) => layers.get(source) ?? [])) {
     const isNew = added.includes(layer.namespace);

@@ -2,11 +2,12 @@
 import { expect, test } from 'vitest';
 import { SeededRandom } from '../../../e2e/cluster/seeded-random.ts';
 import type { KeptAnswer } from '../../../lib/client/cache.ts';
+import { includes } from '../../../lib/client/view/freshness.ts';
 import type { Snapshot } from '../../../lib/client/view/state.ts';
 import type { Resolved } from '../../../lib/contract/schemas/entries.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { bed, client } = linksFixture();
+const { bed, client, keyOf } = linksFixture();
 const LATE = 2;
 const late = () => bed().apis.cluster.engine('n3');
 const valuesOf = ({ entries }: Snapshot) => Object.fromEntries([...entries].map(([key, { value }]) => [key, value]));
@@ -50,11 +51,54 @@ test('a key that moves into a lagging source is never absent', async () => {
   await config.put('shared', 'port', { value: '80' });
   const { meta } = await config.delete('shop', 'port');
   const [read, reached] = [resolved(), view.atLeast(meta.token ?? '')];
-  await expect.poll(() => late().waiters()).toBe(2);
+  await expect.poll(() => late().waiters()).toBeGreaterThan(1);
   expect(view.entry('port')?.namespace).toBe('shop');
   late().holdApply(false, 'g');
   await reached;
   expect([view.entry('port')?.namespace, (await read).at(-1)?.origin, new Set(seen)]).toEqual(['shared', 'shared', new Set(['80'])]);
+});
+
+test('a read that cannot catch up with a source fails, and does not leave out a moved key', async () => {
+  const { config, policies } = client();
+  await policies.put('shop', { inherits: ['shared'] });
+  late().holdApply(true, 'g');
+  await config.put('shared', 'port', { value: '80' });
+  await config.delete('shop', 'port');
+  await expect(client(undefined, LATE).subscribe('shop', { maxWaitMs: 50, retry: false })).rejects.toMatchObject({ status: 503 });
+});
+
+test.each([
+  ['an own entry', 'shop', []],
+  ['another source', 'shared', ['shared']],
+])('a key that moves into %s before its source is unlinked is never absent', async (_, into, inherits) => {
+  const { config, policies } = client();
+  await config.put('base', 'x', { value: '1' });
+  await policies.put('base', { sharedWith: ['shop'] });
+  await policies.put('shop', { inherits: ['shared', 'base'] });
+  await bed().routed('shop', 'g');
+  const seen: unknown[] = [];
+  const view = await client(undefined, LATE).subscribe('shop', { apply: (snapshot) => void seen.push(valuesOf(snapshot)['x']) });
+  late().holdApply(true, 'g');
+  await config.put(into, 'x', { value: '1' });
+  const token = (await policies.put('shop', { inherits })).meta.token ?? '';
+  const [read, reached] = [resolved({ 'x-confman-min-version': token }), view.atLeast(token)];
+  await expect.poll(() => late().waiters()).toBeGreaterThan(1);
+  late().holdApply(false, 'g');
+  await reached;
+  expect([view.entry('x')?.namespace, (await read).at(-1)?.value, new Set(seen)]).toEqual([into, '1', new Set(['1'])]);
+});
+
+test("a view's token covers the inherited values that it shows, and `follow` keeps to own entries", async () => {
+  const { config, policies } = client();
+  await policies.put('shop', { inherits: ['shared'] });
+  const view = await client().subscribe('shop');
+  const token = (await config.put('shared', 'broker', { value: 'two' })).meta.token ?? '';
+  await expect.poll(() => view.get('broker')).toBe('two');
+  expect([view.token, view.snapshot().token].map((one) => includes(one, token))).toEqual([true, true]);
+  await policies.put('shared', { sharedWith: ['shop'], restricted: ['broker'] });
+  const followed = client(await keyOf({ role: 'viewer', scope: ['shop'] })).follow('shop');
+  expect((await followed.next()).value).toMatchObject({ type: 'snapshot' });
+  await followed.return();
 });
 
 test('a view starts from its last known good values with the inherited ones, and takes up its sources later', async () => {

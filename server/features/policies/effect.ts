@@ -1,7 +1,7 @@
 /** Reports what a change of a policy does to the entries, readers and requests that exist. A dry run and the change itself say the same. */
 import { isDeepStrictEqual } from 'node:util';
 import { PATHS_LEVEL } from '../../../lib/contract/command-levels.ts';
-import { policyPaths } from '../../../lib/contract/coverage.ts';
+import { keyPrefixBelow, policyPaths } from '../../../lib/contract/coverage.ts';
 import { countText, namesText } from '../../../lib/contract/policy-text.ts';
 import type { PolicyChange, SchemaImpact } from '../../../lib/contract/schemas/policies.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
@@ -55,6 +55,24 @@ async function accessWarnings(
   return [`these lack the reveal permission and ${effect}: ${joinTruncated(readers, NAMED_MAX)}`];
 }
 
+/** The scans see own entries only. */
+function linkWarnings({ rules }: Services, { path, before, after }: PolicyEdit): readonly string[] {
+  const added = restrictedOnlyBy(after, before).join(', ');
+  const links = added === '' ? [] : rules.links();
+  const sources = [...new Set(links.map(({ source }) => source))].filter((source) => keyPrefixBelow(path, source) !== null);
+  const consumers = [...new Set(links.map(({ consumer }) => consumer))].filter((consumer) => keyPrefixBelow(path, consumer) !== null);
+  return [
+    ...(sources.length === 0
+      ? []
+      : [
+          `subscribers that inherit from ${joinTruncated(sources, NAMED_MAX)} get no more updates from there once ${added} matches a key, unless they have the reveal permission there`,
+        ]),
+    ...(consumers.length === 0
+      ? []
+      : [`${added} also applies to the keys that ${joinTruncated(consumers, NAMED_MAX)} inherits, which are not counted here`]),
+  ];
+}
+
 function requestWarnings({ principal }: Call, rows: readonly RequestRow[]): readonly string[] {
   if (rows.length === 0) return [];
   const names = rows.map(({ namespace, number }) =>
@@ -102,6 +120,7 @@ export async function effectOf(
       ...patternWarnings(services, found),
       ...(await accessWarnings(services, call, edit, found).catch(unlisted)),
       ...(await missingWarnings(services, call, edit.path, edit.after)),
+      ...linkWarnings(services, edit),
       ...ownWarnings(edit),
       ...stopped,
     ],

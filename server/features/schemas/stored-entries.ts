@@ -7,6 +7,8 @@ import type { Services } from '../../services/context.ts';
 import { listEntries } from '../entries/list-entries.ts';
 import { readDocument } from '../../services/rules/documents.ts';
 import { scanBelow } from '../entries/scan-below.ts';
+import { readLayer } from '../../services/lists/read-layer.ts';
+import { throughLink } from '../../services/rules/links.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { schemaErrors, type SchemasOf } from './match.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
@@ -44,6 +46,18 @@ export async function checkNamespace(services: Services, call: Call, { namespace
   const read = await listEntries(services, withRestricted(call, 'compare'), page);
   const checked = await checkRows(services, namespace, read.data.rows, (key) => rules.schemas(namespace, key));
   const hasSchemas = rules.schemas(namespace).length > 0 || rules.folders(namespace).length > 0;
+  // The last page also has the values of the sources, under their names.
+  for (const source of hasSchemas && read.data.nextCursor === null ? rules.sources(namespace) : []) {
+    const linked = throughLink(services, withRestricted(call, 'omit'), namespace, source);
+    const rows = (await readLayer(services, linked, source, { prefix: '', values: true })).data
+      .rows()
+      .filter(({ restricted }) => restricted !== true);
+    for (let at = 0; at < rows.length; at += PAGE_ENTRIES_MAX) {
+      const more = await checkRows(services, source, rows.slice(at, at + PAGE_ENTRIES_MAX), (key) => rules.schemas(namespace, key));
+      checked.items.push(...more.items);
+      checked.checked += more.checked;
+    }
+  }
   return { ...read, data: { ...checked, nextCursor: hasSchemas ? read.data.nextCursor : null } };
 }
 

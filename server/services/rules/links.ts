@@ -4,6 +4,7 @@ import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { requireNamespace } from '../guards.ts';
+import { type Cause, fenced } from '../lists/fence.ts';
 import { CLUSTER_GROUP } from '../routing/placement.ts';
 
 /** Most reads that changes of other rules may overtake. */
@@ -25,6 +26,18 @@ export function throughLink<C extends Call>({ rules }: Pick<Services, 'rules'>, 
 export function requireSubscriber({ rules }: Pick<Services, 'rules'>, { principal }: Pick<Call, 'principal'>, namespace: string): void {
   if (!rules.consumers(namespace).some((consumer) => mayIn(principal.grants, 'read', consumer)))
     requireNamespace(principal, 'read', namespace);
+}
+
+/** Reads a layer with everything that was written to it before the links last changed, on which that change may rely. */
+export async function afterRelink<T>(
+  services: Services,
+  call: Call,
+  { consumer, layer }: { readonly consumer: string; readonly layer: string },
+  run: (call: Call) => Promise<ReadResult<T>>,
+  more: readonly Cause[] = [],
+): Promise<ReadResult<T>> {
+  const isOrdered = services.map.place(layer) === CLUSTER_GROUP;
+  return fenced(services, call, layer, [...more, { name: 'links', number: isOrdered ? 0 : services.rules.relinkedEpoch(consumer) }], run);
 }
 
 /** Runs a read together with one of the links, both as fresh as the call demands. The result's token covers the links. */

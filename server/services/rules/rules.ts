@@ -69,6 +69,8 @@ export class Rules {
   #restrictions: readonly Restriction[] = [];
   #links: readonly Link[] = [];
   #consumers: ReadonlyMap<string, readonly string[]> = new Map();
+  /** By consumer, an epoch at or after the last change of its links. Links that were removed before this process started are unknown. */
+  readonly #relinked = new Map<string, number>();
   #encryptionKeyId: string | null = null;
   #epoch = 0;
   /** Common index of the replica when the epoch was last read. */
@@ -90,10 +92,14 @@ export class Rules {
     this.#readCommon = commonIndex;
     if (data === this.#epoch) return data;
     const { epoch, rows } = this.#engine.read(GROUP, { type: 'documents', kind: 'policy' }).data;
+    const before = { policies: this.#policies, links: this.#links };
     this.#policies = new Map(rows.map(({ name, content }) => [name, JSON.parse(content ?? '{}') as PolicyContent]));
     this.#folders = foldersOf(this.#policies);
     this.#links = [...this.#policies].flatMap(([consumer, { inherits = [] }]) => inherits.map((source) => ({ consumer, source })));
     this.#consumers = consumersOf(this.#links);
+    for (const { consumer } of [...before.links, ...this.#links])
+      if (before.policies.get(consumer)?.inherits?.join() !== this.#policies.get(consumer)?.inherits?.join())
+        this.#relinked.set(consumer, epoch);
     const restrictions = [...this.#policies].flatMap(([path, { restricted: patterns = [] }]) =>
       patterns.length === 0 ? [] : [{ path, patterns }],
     );
@@ -141,6 +147,12 @@ export class Rules {
   sources(consumer: string): readonly string[] {
     this.epoch();
     return this.#policies.get(consumer)?.inherits ?? NONE;
+  }
+
+  /** 0 if the namespace has had no links. */
+  relinkedEpoch(consumer: string): number {
+    this.epoch();
+    return this.#relinked.get(consumer) ?? 0;
   }
 
   consumers(source: string): readonly string[] {

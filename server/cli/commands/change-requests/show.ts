@@ -56,7 +56,7 @@ function textOf(request: ChangeRequest, reach: readonly string[]): string {
     '',
     ...request.changes.flatMap(changeLines),
     '',
-    ...(reach.length === 0 ? [] : [...reach.map((line, at) => (at === 0 ? line : `    ${line}`)), '']),
+    ...(reach.length === 0 ? [] : [...reach, '']),
     ...request.steps.flatMap(({ time, actor, kind, subject, text }) => [
       `${time}  ${actor.name}  ${kind}  ${subject ?? ''}`.trimEnd(),
       ...indented(text),
@@ -85,8 +85,7 @@ export async function show(run: Run, args: readonly string[]): Promise<undefined
       return { ...change, value: null, base: null, masked: true, maskedFields: maskedFields ?? undefined };
     };
     const shown = flagOption(run, 'reveal') ? data : { ...data, changes: data.changes.map(mask) };
-    const keys = data.state === 'open' || data.state === 'draft' ? data.changes.map(({ key }) => key) : null;
-    const reach = keys === null ? [] : await reachLines(client, policyOf, name.namespace, { ...read, keys });
+    const reach = data.state === 'open' || data.state === 'draft' ? await reachLines(client, policyOf, data, read) : [];
     await print(run.io, output, shown, () => textOf(shown, reach));
   });
 }

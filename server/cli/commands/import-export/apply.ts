@@ -190,11 +190,10 @@ async function checked(run: Run, connection: Connection, plan: Plan, mayPropose:
   const inherited = await inheritedKeys(client, policyOf, plan.namespaces.keys(), planReads(connection));
   const compared = checkFiles(run, plan, policyOf, inherited);
   for (const [path, operations] of operationsOf(plan)) {
-    const keys = operations.map(({ key }) => key);
-    const remaining = operations.filter(({ op, key }) => op === 'delete' && inherited.get(path)?.includes(key) === true);
+    const isUnchecked = flagOption(run, 'readOnly') && policyOf(path)?.sharedWith !== undefined;
     const notes = [
-      ...remaining.map(({ key }) => `${key} gets its inherited value`),
-      ...(await reachLines(client, policyOf, path, { ...planReads(connection), keys })),
+      ...(await reachLines(client, policyOf, { namespace: path, changes: operations }, planReads(connection))),
+      ...(isUnchecked ? ['--read-only does not check the schemas and required keys of consumers'] : []),
     ];
     compared.notes.push(...notes.map((text) => ({ path, text })));
   }

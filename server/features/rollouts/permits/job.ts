@@ -113,7 +113,9 @@ export class PermitJob {
 
   async #count({ coordinator }: Term, namespace: string): Promise<void> {
     const { connected } = await this.#parts.instances.census(systemCall(this.#stopping), { namespace, id: null });
-    const services = groupBy(connected, ({ service }) => service);
+    const services = groupBy(connected, ({ service, inherits }) =>
+      inherits === true ? service.slice(0, service.lastIndexOf('@')) : service,
+    );
     coordinator.setSizes(namespace, new Map([...services].map(([service, all]) => [service, all.length])));
   }
 

@@ -4,6 +4,7 @@ import type { ConfmanClient } from '../../../../../lib/client/create-client.ts';
 import { type ConfmanError, isConfmanError } from '../../../../../lib/client/errors.ts';
 import type { FullEntry } from '../../../../../lib/client/resources/config.ts';
 import { includes } from '../../../../../lib/client/view/freshness.ts';
+import { completeUpTo } from '../../../../../lib/client/view/merge.ts';
 import type { Snapshot } from '../../../../../lib/client/view/state.ts';
 import type { View } from '../../../../../lib/client/view/view.ts';
 import { MAX_WAIT_MS_DEFAULT } from '../../../../../lib/contract/headers.ts';
@@ -25,6 +26,8 @@ const TOKEN_PROBLEMS: ReadonlySet<string> = new Set([...HISTORY_PROBLEMS, 'versi
 export interface State {
   readonly snapshot: Snapshot;
   readonly token: string | null;
+  /** As `View.completeUpTo`. */
+  readonly completeUpTo: string | null;
   /** Time since the cluster last confirmed the values, if they may be out of date; otherwise null. */
   readonly staleMs: number | null;
   readonly mode: ConsistencyMode;
@@ -55,7 +58,7 @@ export class Served {
   snapshots: readonly Snapshot[] = [];
   readonly #tables = new WeakMap<Snapshot, Table>();
   /** The last token under which a published state was served. It can be later than the token of the state's last change. */
-  readonly #tokens = new WeakMap<Snapshot, string | null>();
+  readonly #tokens = new WeakMap<Snapshot, Pick<State, 'token' | 'completeUpTo'>>();
   readonly #alarms = new Set<Alarm>();
 
   constructor(namespaces: readonly string[], isIncluded: (key: string) => boolean, fetchMs: number) {
@@ -98,11 +101,12 @@ export class Served {
     if (snapshot === undefined || view === undefined) return null;
     const published = publishedOf(snapshot);
     if (this.isBehind(view)) {
-      const token = this.#tokens.get(published) ?? snapshot.token;
-      return { snapshot, token, staleMs: Math.max(0, Date.now() - published.confirmedAtMs), mode };
+      const tokens = this.#tokens.get(published) ?? { token: snapshot.token, completeUpTo: completeUpTo(snapshot) };
+      return { snapshot, ...tokens, staleMs: Math.max(0, Date.now() - published.confirmedAtMs), mode };
     }
-    this.#tokens.set(published, view.token);
-    return { snapshot, token: view.token, staleMs: view.stale ? view.ageMs : null, mode };
+    const tokens = { token: view.token, completeUpTo: view.completeUpTo };
+    this.#tokens.set(published, tokens);
+    return { snapshot, ...tokens, staleMs: view.stale ? view.ageMs : null, mode };
   }
 
   /**
@@ -115,7 +119,7 @@ export class Served {
     const state = this.now(namespace, mode);
     const token = mode === 'eventual' ? null : formatToken(consistency.token);
     const isVerified = state?.snapshot.fromCache === false && mode !== 'linearizable';
-    if (state !== null && (token === null || (isVerified && includes(state.token, token)))) return state;
+    if (state !== null && (token === null || (isVerified && includes(state.completeUpTo, token)))) return state;
     const maxWaitMs = consistency.maxWaitMs ?? MAX_WAIT_MS_DEFAULT;
     checkWait(mode, maxWaitMs);
     return this.#wait(namespace, mode, token, this.waits.nowMs() + maxWaitMs, gone());
@@ -129,10 +133,10 @@ export class Served {
     const latest = view.snapshot();
     if (latest.deleted && latest.rollout === undefined) throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`);
     const isComparable = !state.snapshot.fromCache && (mode !== 'linearizable' || latest.layers === undefined);
-    if (!this.isBehind(view) || (isComparable && includes(state.token, token))) return state;
+    if (!this.isBehind(view) || (isComparable && includes(state.completeUpTo, token))) return state;
     // A candidate is served only once the supervisor has switched to it.
     const snapshot = latest.rollout?.id === state.snapshot.rollout?.id ? latest : publishedOf(latest);
-    return { snapshot, token: view.token, staleMs: view.stale ? view.ageMs : null, mode };
+    return { snapshot, token: view.token, completeUpTo: view.completeUpTo, staleMs: view.stale ? view.ageMs : null, mode };
   }
 
   /** @throws ServiceError `node-not-ready` at the deadline */
@@ -153,32 +157,18 @@ export class Served {
     gone: AbortSignal,
   ): Promise<{ readonly token: string; readonly view: View }> {
     const view = this.cluster?.views.get(namespace);
-    if (this.cluster === null || view === undefined) throw new ServiceError('node-not-ready', 'the agent is starting');
-    const { client } = this.cluster;
+    if (view === undefined) throw new ServiceError('node-not-ready', 'the agent is starting');
     const ends = this.waits.signal(gone);
     const limits = (): { signal: AbortSignal; timeoutMs: number } => ({
       signal: ends.signal,
       timeoutMs: Math.max(1, Math.ceil(this.waits.restMs(deadlineMs))),
     });
-    let isLinked = false;
-    const confirmed = async (): Promise<string> =>
-      client.namespaces.get(namespace, { consistency: 'linearizable', minVersion: demanded, ...limits() }).then(
-        ({ meta }) => {
-          isLinked = meta.inherits !== undefined;
-          return meta.token ?? demanded;
-        },
-        (error: unknown) => {
-          if (isConfmanError(error, 'namespace-not-found') && error.token !== null) return error.token;
-          throw error;
-        },
-      );
     return this.waits
       .counted(async () => {
-        const token = mode === 'linearizable' ? await confirmed() : demanded;
-        await view.atLeast(token, limits());
-        // Links and sources can be in other groups.
-        if (mode === 'linearizable' && (view.snapshot().layers !== undefined || isLinked)) await view.catchUp(limits());
-        return { token, view };
+        await view.atLeast(demanded, limits());
+        if (mode !== 'linearizable') return { token: demanded, view };
+        await view.catchUp(limits());
+        return { token: view.token ?? demanded, view };
       })
       .catch((error: unknown) => {
         this.waits.throwIfEnded(gone);

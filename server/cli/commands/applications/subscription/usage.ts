@@ -1,6 +1,7 @@
 /** Describes what a program or a set of files really uses, for the last known good state and the list of readers. */
 import { READER_KEYS_MAX } from '../../../../../lib/contract/schemas/readers.ts';
 import type { UsageReport } from '../../../../../lib/client/view/reporter.ts';
+import { completeUpTo } from '../../../../../lib/client/view/merge.ts';
 import type { Snapshot } from '../../../../../lib/client/view/state.ts';
 
 export interface Usage {
@@ -28,7 +29,7 @@ export function inUse(snapshot: Snapshot, { keys, pinned }: Usage): readonly [Sn
     else entries.set(key, entry);
   }
   return [
-    { ...older, entries, fromCache: false, rollout: snapshot.rollout },
-    { ...report, pinned: { version: older.token ?? '0:0', keys: reportedKeys(pinned.keys) } },
+    { ...older, entries, fromCache: false, rollout: snapshot.rollout, layers: snapshot.layers },
+    { ...report, pinned: { version: completeUpTo(older) ?? '0:0', keys: reportedKeys(pinned.keys) } },
   ];
 }

@@ -1,0 +1,32 @@
+/** Chooses and words the errors and notices of a call that has made several attempts. */
+import type { ProblemCode } from '../contract/problems.ts';
+import { ConfmanError } from './errors.ts';
+
+/**
+ * Whether the error of an attempt explains less than that of an earlier one: the time of the call was over, or nobody answered where a node
+ * has answered before. This is for reads. A write keeps its last error, because its last attempt may have taken effect.
+ */
+export function explainsLess(error: ConfmanError, earlier: ConfmanError): boolean {
+  return error.code === 'deadline' || (error.code === 'unreachable' && earlier.problem !== null);
+}
+
+/** Adds the cause that an earlier response gave to an attempt without a response. The code stays, because this attempt may have taken effect. */
+export function withNoLeader(error: ConfmanError): ConfmanError {
+  const { code, message, status, retryable, endpoint } = error;
+  if (code !== 'deadline' && code !== 'unreachable') return error;
+  const text = `the cluster has no leader, which needs a majority of its nodes; last attempt: ${message}`;
+  return new ConfmanError(code, text, { status, retryable, endpoint: endpoint ?? undefined, cause: error });
+}
+
+export function explainDropped(code: ProblemCode, version: string): string {
+  switch (code) {
+    case 'version-of-another-cluster':
+      return `this is not the same cluster as before; what you saw or changed at ${version} belongs to the other one`;
+    case 'version-of-another-lineage':
+      return `this is not the copy of the cluster that was asked before; one of the two was restored from a backup; what you saw or changed at ${version} belongs to the other one`;
+    case 'version-from-the-future':
+      return `this cluster has lost what it had at ${version}; your change at ${version} may be lost`;
+    default:
+      return `this cluster was restored; your change at ${version} may be lost`;
+  }
+}

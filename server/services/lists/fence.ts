@@ -1,0 +1,46 @@
+/** Orders reads of different groups on a node whose replicas lag by different amounts. */
+import type { Call, ReadResult } from '../call.ts';
+import type { Services } from '../context.ts';
+import { linearizable } from '../routing/linearizable.ts';
+
+/** Something that has happened in another group, such as its applying an index. A later one has a higher number. */
+export interface Cause {
+  readonly name: string;
+  /** Infinity if this node cannot tell. */
+  readonly number: number;
+}
+
+type Parts = Pick<Services, 'engine' | 'map' | 'remote'>;
+
+/** By a group and the name of a cause, the number after which the replica here has caught up with its leader. */
+const passed = new WeakMap<Parts['engine'], Map<string, number>>();
+
+/**
+ * Reads a namespace with everything that was written to it before the causes. The read is linearizable, unless an earlier one has done that,
+ * or the replica is stale and says so in its response.
+ */
+export async function fenced<T>(
+  { engine, map, remote }: Parts,
+  call: Call,
+  namespace: string,
+  causes: readonly Cause[],
+  run: (call: Call) => Promise<ReadResult<T>>,
+): Promise<ReadResult<T>> {
+  const group = map.place(namespace);
+  const known = passed.get(engine) ?? new Map<string, number>();
+  passed.set(engine, known);
+  const due = causes.filter(({ name, number }) => number > (known.get(`${group} ${name}`) ?? 0));
+  const isStale = (): boolean => remote.isHere(group) && engine.view(group).stale;
+  if (due.length === 0 || isStale()) return run(call);
+  const { mode, token, maxWaitMs } = call.consistency;
+  try {
+    // A caller that will not wait for a version still gets the time of a round trip.
+    const read = await run(linearizable({ ...call, consistency: { ...call.consistency, maxWaitMs: maxWaitMs === 0 ? null : maxWaitMs } }));
+    for (const { name, number } of due)
+      if (remote.isHere(group) && read.group === group && number < Infinity) known.set(`${group} ${name}`, number);
+    return { ...read, mode: mode ?? (token.length > 0 ? 'read-your-writes' : 'eventual') };
+  } catch (error) {
+    if (isStale()) return run(call);
+    throw error;
+  }
+}
