@@ -27,7 +27,7 @@ export function InheritedValue({ consumer, entry, name, tabIndex, onOverride, ch
   const { namespace: origin, key, value, restricted } = entry;
   const isSecret = [useMasks(consumer), useEnvironment(origin)].some((masks) => isSecretKey(masks, key, value));
   return (
-    <span className="@container flex h-7 min-w-0 flex-1 items-center gap-2">
+    <span className="@container relative flex h-7 min-w-0 flex-1 items-center gap-2">
       <span className="flex min-w-8 shrink items-center italic">
         {restricted === true ? (
           <RestrictedTag />
@@ -39,7 +39,7 @@ export function InheritedValue({ consumer, entry, name, tabIndex, onOverride, ch
           children
         )}
       </span>
-      <span title={`Inherited from ${origin}`} className="relative z-1 flex">
+      <span title={`Inherited from ${origin}`} className="relative z-1 ml-auto flex">
         <Badge className="border-dashed">
           <CornerDownRight aria-hidden />
           <span className="sr-only">Inherited from</span>
@@ -49,11 +49,10 @@ export function InheritedValue({ consumer, entry, name, tabIndex, onOverride, ch
       {onOverride === undefined ? null : (
         <Button
           size="sm"
-          look="quiet"
           tabIndex={tabIndex}
           aria-label={`Override ${name}`}
           onClick={onOverride}
-          className="relative z-1 ml-auto"
+          className="absolute right-8 z-1 opacity-0 focus-visible:opacity-100 in-[tr:hover]:opacity-100 pointer-coarse:static pointer-coarse:opacity-100 @xs:static"
         >
           Override
         </Button>

@@ -50,7 +50,7 @@ test(
         await settings.unsaved.getByRole('button', { name: 'Save' }).click();
         await expect(settings.unsaved).toBeHidden();
         await page.goto(paths.namespace(one));
-        await expect(row).toContainText('Overridden');
+        await expect(row).toContainText('Overrides');
         await reset();
       }
       expect(new Set(seen.flat())).toEqual(new Set([BROKER]));

@@ -70,7 +70,7 @@ async function guardProduction({ client }: Api): Promise<void> {
   ];
   await client.policies.put(
     PROD,
-    { label: 'production', colour: 'red', protected: true, review: { approvals: 1 }, schemas },
+    { label: 'production', colour: 'red', protected: true, review: { approvals: 1 }, schemas, inherits: ['shop/shared/prod'] },
     { confirm: true },
   );
 }
@@ -114,5 +114,5 @@ async function reach(page: Page): Promise<void> {
   const table = new ServicePage(page);
   await table.edit('broker/url', 'amqps://broker-2.prod.example');
   await table.review.click();
-  await table.dialog.getByText(/^Reaches/).waitFor();
+  await table.dialog.getByText('inheriting namespaces').waitFor();
 }

@@ -102,7 +102,7 @@ export function ValueCell({ cell: given, name, tabIndex, editing }: ValueCellPro
       )}
       {inherited === undefined || typing ? null : (
         <span title={`Overrides ${inherited.namespace}`} className="relative z-1 ml-2 flex">
-          <Badge>Overridden</Badge>
+          <Badge>Overrides</Badge>
         </span>
       )}
       {unsaved === undefined ? null : <SchemaMark cell={cell} value={unsaved} />}

@@ -15,12 +15,12 @@ test('loads the demo into an empty cluster, and never overwrites data', async ()
     connectDemoInstances((name) => createClient({ ...access, headers: { 'x-confman-client': name } }), ending.signal);
   await connect();
   expect(await loadDemo(client)).toBe(true);
-  expect(await client.namespaces.list().all()).toHaveLength(10);
+  expect(await client.namespaces.list().all()).toHaveLength(12);
   expect((await client.inheritance.reach('shop/shared/prod')).data.consumers).toHaveLength(3);
   expect(await client.config.value('shop/checkout/prod', 'db/pool-size')).toBe(40);
   expect(await loadDemoReview(client)).toMatchObject([{ username: 'demo-reviewer' }, { username: 'demo-editor' }]);
   expect(await client.changeRequests.list().all()).toMatchObject([{ state: 'open', keys: ['page-size'], requirements: [{ required: 1 }] }]);
-  await client.policies.delete('shop/search/prod');
+  await client.policies.delete('shop/search/prod', { emergency: 'Test' });
   await client.config.put('shop/search/prod', 'page-size', { value: '0' });
   await connect();
   await expect.poll(async () => (await client.changeRequests.previewRollout('shop/search/prod')).data.instances).toBe(2);

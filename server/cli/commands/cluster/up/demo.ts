@@ -18,6 +18,8 @@ interface Service {
 
 const limits = (perMinute: number, burst: number): string => `${JSON.stringify({ perMinute, burst }, null, 2)}\n`;
 
+const SHARED = 'shop/shared';
+
 const SERVICES: readonly Service[] = [
   {
     path: 'shop/checkout',
@@ -61,6 +63,15 @@ const SERVICES: readonly Service[] = [
       ['maintenance', 'boolean', 'false'],
     ],
   },
+  {
+    path: SHARED,
+    description: 'Values that all services inherit',
+    owner: 'Platform team',
+    rows: [
+      ['broker/url', 'text', 'amqp://localhost', 'amqps://broker.staging.example', 'amqps://broker.prod.example'],
+      ['log-level', 'text', null, null, 'error'],
+    ],
+  },
 ];
 
 const DESCRIPTIONS: Readonly<Record<string, string>> = {
@@ -83,13 +94,6 @@ const CHANGES: readonly (readonly [namespace: string, message: string, values: R
 ];
 
 const PRODUCTION = { label: 'production', colour: 'red', protected: true } as const;
-const SHARED = 'shop/shared/prod';
-const SHARED_VALUES = {
-  'broker/url': 'amqps://broker.prod.example',
-  'tracing/endpoint': 'https://traces.prod.example',
-  'log-level': 'error',
-};
-
 const REVIEWED = 'shop/search/prod';
 const DEMO_USERS = ['demo-reviewer', 'demo-editor'] as const;
 
@@ -102,7 +106,7 @@ export async function loadDemoReview({ users, policies, changeRequests, signIn }
     invitations.push((await users.invite({ username, role: 'editor', namespaces: ['shop'] })).data);
   const review = { approvals: 1, trustedProposers: [(await signIn.whoAmI()).data.key.name] };
   // A source has to require what its consumers do.
-  for (const path of [SHARED, REVIEWED]) {
+  for (const path of [`${SHARED}/prod`, REVIEWED]) {
     const { own } = (await policies.get(path)).data;
     // Invited users do not count as approvers yet.
     await policies.put(path, { ...own?.policy, review, rollout: { bake: '10s' } }, { confirm: true });
@@ -137,6 +141,7 @@ export async function loadDemo({ config, namespaces, policies }: ConfmanClient):
   for (const { path, rows, ...about } of SERVICES) {
     // A new cluster accepts policies only after it has raised its command level.
     await policies.put(path, { own: ['*/url', 'log-level'] }, { maxWaitMs: 10_000 });
+    await policies.put(`${path}/prod`, PRODUCTION);
     for (const [column, environment] of ENVIRONMENTS.entries()) {
       const operations = rows.flatMap(([key, type, ...values]) => {
         const value = values[values.length === 1 ? 0 : column] ?? null;
@@ -146,11 +151,12 @@ export async function loadDemo({ config, namespaces, policies }: ConfmanClient):
       await config.batch(`${path}/${environment}`, { operations, message: 'Initial configuration' });
     }
   }
-  await namespaces.put(SHARED, { description: 'Values that all services inherit in production', owner: 'Platform team' });
-  const shared = Object.entries(SHARED_VALUES).map(([key, value]) => ({ op: 'put' as const, key, value }));
-  await config.batch(SHARED, { operations: shared, message: 'Initial configuration' });
-  await policies.put(SHARED, { ...PRODUCTION, sharedWith: ['shop/*/prod'] });
-  for (const { path } of SERVICES) await policies.put(`${path}/prod`, { ...PRODUCTION, inherits: [SHARED] });
+  for (const environment of ENVIRONMENTS) {
+    const [source, policy] = [`${SHARED}/${environment}`, environment === 'prod' ? PRODUCTION : {}];
+    await policies.put(source, { ...policy, sharedWith: [`shop/*/${environment}`] });
+    for (const { path } of SERVICES.filter((one) => one.path !== SHARED))
+      await policies.put(`${path}/${environment}`, { ...policy, inherits: [source] });
+  }
   for (const [namespace, message, values] of CHANGES) {
     const operations = Object.entries(values).map(([key, value]) =>
       value === null ? { op: 'delete' as const, key } : { op: 'put' as const, key, value },
