@@ -78,3 +78,28 @@ test(
     }
   },
 );
+
+test('renames a consumer with its link, but no source', async ({ as, api, namespace }) => {
+  const [shared, before, after] = ['shared', 'old', 'new'].map((name) => `${namespace}/${name}`) as [string, string, string];
+  const { config, inheritance, policies } = api.client;
+  await config.put(shared, 'broker', { value: BROKER });
+  await config.put(before, 'port', { value: '80' });
+  await policies.put(shared, { sharedWith: [namespace] });
+  await policies.put(before, { inherits: [shared] });
+  const page = await as('admin');
+  const { dialog } = new ServicePage(page);
+  const rename = async (from: string): Promise<void> => {
+    await page.goto(paths.namespace(from));
+    await page.getByRole('button', { name: 'Import, export and more' }).click();
+    await page.getByRole('menuitem', { name: /^Rename/ }).click();
+    await dialog.getByLabel('New path').fill(after);
+  };
+  await rename(shared);
+  await expect(dialog).toContainText('Other namespaces inherit from this one');
+  await rename(before);
+  await expect(dialog).toContainText('port');
+  await dialog.getByRole('button', { name: /^Rename/ }).click();
+  await expect(page.getByRole('row', { name: /broker/ })).toContainText('Inherited from');
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText(after);
+  expect((await inheritance.reach(shared, { consistency: 'linearizable' })).data.consumers).toMatchObject([{ namespace: after }]);
+});

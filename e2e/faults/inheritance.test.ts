@@ -5,6 +5,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { type ConfmanClient, createClient } from '../../lib/client/create-client.ts';
 import { startAgent } from '../../server/cli/commands/applications/agent/testing/test-agent.ts';
+import type { Snapshot } from '../../lib/client/view/state.ts';
+import type { View } from '../../lib/client/view/view.ts';
+import { inUse } from '../../server/cli/commands/applications/subscription/usage.ts';
+import { compareWithModel, linkMany, routesWith } from '../../server/features/inheritance/testing/acceptance.ts';
 import { TestWorkspace } from '../../server/cli/testing/test-io.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { confman } from '../cluster/cli.ts';
@@ -59,6 +63,16 @@ async function start(store: Store | undefined): Promise<void> {
   viewerKey = (await clientOf().keys.create({ name: 'services', role: 'viewer', scope: [CART, SEARCH, WEB, OWN] })).data.secret ?? '';
 }
 
+/** Stops the last node from applying. It must lead no group, or no write would finish. */
+async function holdLate(): Promise<void> {
+  await until('n3 leads no group', async () => {
+    const led = (await cluster.status(node())).groups.filter(({ leader }) => leader === node(2).id);
+    for (const { id } of led) await clientOf().cluster.transferLeader(id, node().id);
+    return led.length === 0;
+  });
+  await cluster.lab(node(2), { holdApply: true });
+}
+
 /** Runs a program that prints its value and crashes with `bad`. @returns the values with which it has started */
 function run(namespace: string, at: number): () => string {
   const program = ['sh', '-c', 'echo "$V"; [ "$V" != bad ] && exec cat'];
@@ -96,7 +110,7 @@ for (const { title, isInstalled, startStore } of [RAFT, POSTGRES])
         });
       for (const [at, event] of [lead('n1'), ...(store === undefined ? [move] : []), lead('n2')].entries()) {
         await event();
-        await cluster.lab(node(2), { holdApply: true });
+        await holdLate();
         const value = `v${at}`;
         const token = (await clientOf().config.put(SOURCE, 'v', { value })).meta.token ?? '';
         const headers = { 'x-confman-min-version': token, 'x-confman-max-wait': '30s' };
@@ -185,6 +199,67 @@ for (const { title, isInstalled, startStore } of [RAFT, POSTGRES])
       expect(await (await fetch(`${agent.url}/v1/kv/${OWN}/v?raw&consistent`)).text()).toBe('better');
       writeFileSync(join(bed.cwd, 'shared.json'), '{"v":"planned"}');
       expect(await ok('plan', 'shared.json', '-n', SOURCE)).toMatch(/Reaches 3 inheriting namespaces[^]*own\/prod: 1 instance/);
+    });
+
+    test('a candidate of the source is accepted by a program that still uses older values of other keys', async () => {
+      let started: Snapshot | undefined;
+      const view: View = await clientOf(viewerKey).subscribe(CART, {
+        autoAccept: false,
+        apply: (snapshot) => {
+          started ??= snapshot;
+          if (snapshot !== started)
+            view.accept(...inUse(snapshot, { settings: [snapshot], keys: ['*'], pinned: { settings: [started], keys: ['port'] } }));
+        },
+      });
+      onTestFinished(() => view.close());
+      const { changeRequests } = clientOf();
+      await until('it is connected', async () => (await changeRequests.previewRollout(SOURCE)).data.instances === 1);
+      const { data } = await changeRequests.create(SOURCE, { title: 'Next', operations: [{ op: 'put', key: 'v', value: 'next' }] });
+      await changeRequests.publish(data, { iteration: 1, rollout: { bake: 'manual' } });
+      await until('it has accepted', async () => (await changeRequests.rollout(data)).data.counts.accepted === 1);
+      expect(view.get('v')).toBe('next');
+      await changeRequests.close(data, { iteration: 1 });
+    });
+
+    test('views and reads at a lagging node equal a plain merge, through changes of leader', async () => {
+      expect.hasAssertions();
+      const hold = async () => {
+        await holdLate();
+        return async () => cluster.lab(node(2), { holdApply: false });
+      };
+      const leaders = ['n1', 'n2', 'n1'];
+      const disturb = async () => {
+        const id = leaders.shift() ?? '';
+        return until(`${id} leads`, async () => clientOf().cluster.transferLeader('default', id));
+      };
+      const late = { url: node(2).url, key: cluster.adminKey, client: clientOf(undefined, 2), hold, disturb };
+      await compareWithModel(clientOf(), { ...late, waiters: async () => cluster.metric(node(2), 'confman_read_waiters') }, 1);
+    });
+
+    test('a viewer of a consumer gets only current values of the source, and nothing after unlinking', async () => {
+      const { config, keys, policies } = clientOf();
+      for (const value of ['past-marker', 'now-marker']) await config.put('shared', 'broker', { value });
+      await config.put('shop', 'port', { value: '80' });
+      await policies.put('shared', { sharedWith: ['shop', 'many'] });
+      await policies.put('shop', { inherits: ['shared'] });
+      const viewer = { url: node().url, key: (await keys.create({ name: 'shop', role: 'viewer', scope: ['shop'] })).data.secret ?? '' };
+      expect([await routesWith(viewer, 'now-marker'), await routesWith(viewer, 'past-marker')]).toEqual([
+        ['getResolved', 'listInherited'],
+        [],
+      ]);
+      await policies.delete('shop');
+      expect(await routesWith(viewer, 'now-marker')).toEqual([]);
+    });
+
+    test('with 500 consumers, a write to the source is one log entry', async () => {
+      const client = clientOf();
+      await linkMany(client, 'shared');
+      const indexOf = async (value: string): Promise<number> =>
+        Number((await client.config.put('shared', 'broker', { value })).data.version.split(':').at(-1));
+      // Now and then the node's own entries come in between.
+      const indexes = [await indexOf('1'), await indexOf('2'), await indexOf('3'), await indexOf('4')];
+      expect(Math.min(...indexes.slice(1).map((index, at) => index - (indexes[at] ?? 0)))).toBe(1);
+      expect((await client.inheritance.reach('shared')).data.consumers).toHaveLength(500);
     });
 
     test('a purge in the source leaves no old value, and the links survive a backup and its restore', async () => {

@@ -126,15 +126,24 @@ test('serves stale reads while it is cut off, never older than a token, and catc
   expect((await cli('members', 'promote', replica.id)).err).toContain('cannot be reached');
 
   await replica.kill();
-  replica.start({ '--read-replica-max-stale': '1m' });
+  replica.start({ '--read-replica-max-stale': '4s' });
   await until('the limit applies', async () => (await cluster.get(replica, 'shop', 'k')).text.includes('read-replica-max-stale'));
   expect(await statuses()).toEqual([503, 503, 200, 503, 503]);
   expect((await cluster.api(replica, '/session', { method: 'POST', body: { key: key.secret } })).status).toBe(503);
 
   cutOff(false);
   expect((await cluster.getAt(missed.token, replica, 'shop', 'k')).json['value']).toBe('after');
-  expect((await cluster.api(replica, '/session', { key: key.secret })).status).toBe(401);
+  await until('the key is revoked there', async () => (await cluster.api(replica, '/session', { key: key.secret })).status === 401);
   expect(replica.logged('snapshot-installed').length).toBeGreaterThan(0);
+
+  const stream = await until('a stream opens', async () => {
+    const response = await fetch(`${replica.url}/api/v1/watch?namespace=far`, { headers: { authorization: `Bearer ${cluster.adminKey}` } });
+    return response.ok && response;
+  });
+  cutOff(true);
+  // It ends at the limit, because no revocation could end it any more.
+  await stream.text().catch(() => '');
+  cutOff(false);
 });
 
 test('is promoted and demoted on request, and keeps its role with a new disk and when a voter is removed', async () => {

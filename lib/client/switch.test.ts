@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
 import { digestOf, pacedParts } from './switch.ts';
+import { mergeLayers } from './view/merge.ts';
 import type { Snapshot } from './view/state.ts';
 
 /** @param revisions by key; each revision is also the value */
 function published(revisions: Readonly<Record<string, number>>, pacedChanges = 0, namespace = 'shop'): Snapshot {
   const entries = new Map(Object.entries(revisions).map(([key, revision]) => [key, { key, revision, value: String(revision) }]));
-  return { namespace, entries, pacedChanges } as unknown as Snapshot;
+  return { namespace, entries, pacedChanges, token: null } as unknown as Snapshot;
 }
 
 const BASE = published({ a: 1, b: 1 });
@@ -27,4 +28,13 @@ test('the digest changes with every used key of every namespace, and with nothin
   expect(digest(published({ b: 1, unused: 7, a: 1 }))).toBe(digest(BASE));
   const others = [[BASE], [published({ a: 1, b: 2 })], [published({ a: 2, b: 1 })], [CANDIDATE], [BASE, published({ a: 1 }, 0, 'shared')]];
   expect(new Set(others.map((to) => digest(...to))).size).toBe(others.length);
+});
+
+test("a source's changes are paced as far as they show, and its writes by the consumer too", () => {
+  const parts = (own: Snapshot, from: Snapshot, to: Snapshot) =>
+    pacedParts({ from: [mergeLayers([from], own, null)], to: [mergeLayers([to], own, null)] });
+  const [before, after] = [published({ s: 1 }, 0, 'shared'), published({ s: 2 }, 1, 'shared')];
+  expect(parts(BASE, before, after)).toEqual(['shared', 'shop'].map((namespace) => ({ namespace, keys: ['s'] })));
+  expect(parts(published({ s: 9 }), before, after)).toEqual([]);
+  expect(parts(BASE, before, { ...after, rollout: { id: 'r', published: before } })).toEqual([{ namespace: 'shared', candidate: 'r' }]);
 });

@@ -227,7 +227,8 @@ export class SnapshotSource {
     const pages: Page<FullEntry>[] = [];
     for (let kept: KeptAnswer | null = first; kept !== null;) {
       const page = JSON.parse(kept.body) as Page<FullEntry>;
-      pages.push(page);
+      const isWanted = ({ namespace }: FullEntry): boolean => this.#options.inherit !== false || namespace === this.#namespace;
+      pages.push({ ...page, items: page.items.filter(isWanted) });
       if (page.nextCursor === null) return { ...this.#snapshotOf(pages, first.token, first.atMs), fromCache: true };
       kept = await cache.load(this.#listPath(page.nextCursor));
     }
@@ -247,7 +248,7 @@ export class SnapshotSource {
     const entries = new Map(
       pages
         .flatMap(({ items }) => items)
-        .filter(({ restricted, namespace }) => restricted !== true && (this.#options.inherit !== false || namespace === this.#namespace))
+        .filter(({ restricted }) => restricted !== true)
         .map((entry) => [entry.key, entry]),
     );
     return { namespace: this.#namespace, token, entries, confirmedAtMs, deleted: false, fromCache: false };

@@ -1,7 +1,7 @@
 /** A reader of a consumer gets the current values of its sources, and nothing else. */
 import { beforeEach, expect, test } from 'vitest';
 import { EventReader } from '../../http/testing/sse.ts';
-import { routeTable } from '../route-table.ts';
+import { ask, routesWith } from './testing/acceptance.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
 const { bed, client, keyOf } = linksFixture();
@@ -9,15 +9,7 @@ const PAST = 'past-marker';
 const NOW = 'now-marker';
 let viewer = '';
 
-const ask = async (path: string, headers = {}, method = 'GET'): Promise<string> => {
-  const body = method === 'GET' ? null : '{}';
-  const response = await fetch(bed().urls[0] + path, {
-    method,
-    body,
-    headers: { authorization: `Bearer ${viewer}`, ...(body === null ? {} : { 'content-type': 'application/json' }), ...headers },
-  });
-  return `${response.status} ${await response.text()}`;
-};
+const caller = () => ({ url: bed().urls[0] ?? '', key: viewer });
 const watch = async (query: string): Promise<EventReader> =>
   EventReader.open(`${bed().urls[0]}/api/v1/watch?namespace=shared&subtree=false&values=true&via=shop${query}`, {
     authorization: `Bearer ${viewer}`,
@@ -33,28 +25,14 @@ beforeEach(async () => {
   viewer = await keyOf({ role: 'editor', scope: ['shop'] });
 });
 
-/** The ids of the routes whose response has a text, with `shop` or `shared` in every place that takes a namespace. */
-async function routesWith(text: string): Promise<readonly string[]> {
-  const found = new Set<string>();
-  for (const { id, method, path } of routeTable(false).filter(({ kind }) => kind !== 'stream' && kind !== 'write')) {
-    for (const namespace of ['shop', 'shared']) {
-      const url = path.replace(':namespace', namespace).replace(':key', 'broker').replaceAll(/:\w+/g, '1');
-      for (const query of ['', `?namespace=${namespace}`, '?namespace=shop&previews=true&inherited=true', '?search=marker', '?revision=2'])
-        if ((await ask(url + query, {}, method)).includes(text)) found.add(id);
-    }
-  }
-  for (const path of ['/v1/kv/shop/broker?raw', '/v1/kv/shared/broker?raw']) if ((await ask(path)).includes(text)) found.add('consul');
-  return [...found].toSorted();
-}
-
 test('gets current values on two routes, the past on none, and nothing after unlinking', async () => {
-  expect([await routesWith(NOW), await routesWith(PAST)]).toEqual([['getResolved', 'listInherited'], []]);
-  expect(await ask('/api/v1/namespaces/shop/resolved')).toContain('"origin":"shared"');
+  expect([await routesWith(caller(), NOW), await routesWith(caller(), PAST)]).toEqual([['getResolved', 'listInherited'], []]);
+  expect(await ask(caller(), '/api/v1/namespaces/shop/resolved')).toContain('"origin":"shared"');
   await expect(client(viewer).config.put('shared', 'broker', { value: 'x' })).rejects.toMatchObject({ code: 'forbidden' });
   await client().policies.delete('shop');
-  expect(await routesWith(NOW)).toEqual([]);
-  expect(await ask('/api/v1/namespaces/shop/inherited?from=shared')).toMatch(/^403 .*not-linked/);
-  expect(await ask('/api/v1/watch?namespace=shared&subtree=false&via=shop', { accept: 'text/event-stream' })).toMatch(/^403/);
+  expect(await routesWith(caller(), NOW)).toEqual([]);
+  expect(await ask(caller(), '/api/v1/namespaces/shop/inherited?from=shared')).toMatch(/^403 .*not-linked/);
+  expect(await ask(caller(), '/api/v1/watch?namespace=shared&subtree=false&via=shop', { accept: 'text/event-stream' })).toMatch(/^403/);
 });
 
 test('a stream replays current values only', async () => {
@@ -79,8 +57,8 @@ test.each(['shared', 'shop'])('a key that %s restricts needs the reveal permissi
   await expect.poll(() => plain.error?.code).toBe('reveal-required');
   expect([plain, skipping, direct].map((view) => view.entry('pin')?.value)).toEqual([undefined, undefined, 'pin-marker']);
   await config.list('shared', { limit: 1000 }).page();
-  expect(await routesWith('pin-marker')).toEqual([]);
-  expect(await ask('/api/v1/namespaces/shop/resolved', { 'x-confman-restricted': 'omit' })).toMatch(
+  expect(await routesWith(caller(), 'pin-marker')).toEqual([]);
+  expect(await ask(caller(), '/api/v1/namespaces/shop/resolved', { 'x-confman-restricted': 'omit' })).toMatch(
     /^200 (?!.*pin-marker).*"restricted":true/,
   );
   const reads = async (scope: string[]) =>

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Policy } from '../../../lib/contract/schemas/policies.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { bed, client, keyOf } = linksFixture();
+const { client, keyOf } = linksFixture();
 const SHARED = { sharedWith: ['shop', 'search'] };
 const LINKED = { inherits: ['shared'] };
 const refusal = (code: string, text: string) => ({ code, message: expect.stringContaining(text) as unknown });
@@ -124,19 +124,3 @@ test('linking names the clients that would not see inherited values, and the rea
   const owner = client(await keyOf({ role: 'viewer', scope: ['shared'] }));
   expect((await owner.inheritance.reach('shared')).data).toEqual({ consumers: [], hidden: { namespaces: 2, instances: 1 }, missing: [] });
 });
-
-test('a source has at most 500 consumers, and a write to it is one log entry', async () => {
-  const { config, policies } = client();
-  await save('shared', { sharedWith: ['many'] });
-  const link = async (at: number) => {
-    await config.put(`many/${at}`, 'k', { value: 'v' });
-    return policies.put(`many/${at}`, { ...LINKED, schemas: [{ keys: 'broker', schema: { maxLength: 100 + at } }] });
-  };
-  for (let at = 0; at < 500; at++) await link(at);
-  await expect(link(500)).rejects.toMatchObject(refusal('link-conflict', '500 consumers'));
-  const entries = () => ['default', 'g'].reduce((sum, group) => sum + bed().apis.cluster.engine('n1').view(group).appliedIndex, 0);
-  const before = entries();
-  await config.put('shared', 'broker', { value: 'amqp://two' });
-  expect(entries() - before).toBe(1);
-  expect((await client().inheritance.reach('shared')).data.consumers).toHaveLength(500);
-}, 120_000);

@@ -1,16 +1,14 @@
 /** Resolved reads and views, with the layers in different groups and a node that lags in one of them. */
 import { expect, test } from 'vitest';
-import { SeededRandom } from '../../../e2e/cluster/seeded-random.ts';
 import type { KeptAnswer } from '../../../lib/client/cache.ts';
 import { includes } from '../../../lib/client/view/freshness.ts';
-import type { Snapshot } from '../../../lib/client/view/state.ts';
 import type { Resolved } from '../../../lib/contract/schemas/entries.ts';
+import { compareWithModel, valuesOf } from './testing/acceptance.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
 const { bed, client, keyOf } = linksFixture();
 const LATE = 2;
 const late = () => bed().apis.cluster.engine('n3');
-const valuesOf = ({ entries }: Snapshot) => Object.fromEntries([...entries].map(([key, { value }]) => [key, value]));
 
 async function resolved(headers: Readonly<Record<string, string>> = {}): Promise<Resolved['entries']> {
   const response = await fetch(`${bed().urls[LATE]}/api/v1/namespaces/shop/resolved`, {
@@ -124,44 +122,18 @@ test('a view starts from its last known good values with the inherited ones, and
 });
 
 test.each([1, 2, 3])('with the token of each change, views and reads equal a plain merge (seed %i)', async (seed) => {
-  const random = new SeededRandom(seed);
-  const pick = random.pick.bind(random);
-  const { config, policies, session } = client();
-  await config.put('base', 'k0', { value: 'base' });
-  await policies.put('base', { sharedWith: ['shop'] });
-  const model: Record<string, Record<string, string>> = { base: { k0: 'base' }, shared: { broker: 'amqp://one' }, shop: { port: '80' } };
-  let inherits: string[] = [];
+  expect.hasAssertions();
   const moves = [
     ['shop', 'g'],
     ['shared', 'default'],
     ['base', 'g'],
   ];
-  const view = await client(undefined, LATE).subscribe('shop');
-  await view.atLeast(session.export().token ?? '');
-  for (let step = 0; step < 40; step++) {
-    if (step % 13 === 12) await bed().routed(...(moves.shift() as [string, string]));
-    const [namespace, key, held] = [pick(Object.keys(model)), pick(['k0', 'k1', 'k2']), pick(['default', 'g'])];
-    const layer = model[namespace] ?? {};
-    late().holdApply(true, held);
-    let change: Promise<{ meta: { token: string | null } }>;
-    if (random.below(4) === 0) {
-      inherits = pick([[], ['shared'], ['base', 'shared'], ['shared', 'base']]);
-      change = policies.put('shop', inherits.length === 0 ? {} : { inherits });
-    } else if (key in layer && random.below(2) === 0) {
-      Reflect.deleteProperty(layer, key);
-      change = config.delete(namespace, key);
-    } else change = config.put(namespace, key, { value: (layer[key] = `v${step}`) });
-    const token = (await change).meta.token ?? '';
-    const results = Promise.all([
-      view.atLeast(token).then(() => valuesOf(view.snapshot())),
-      resolved({ 'x-confman-min-version': token }).then((entries) => Object.fromEntries(entries.map((one) => [one.key, one.value]))),
-    ]);
-    // Whatever does not wait for the held group has responded by then, with a wrong result.
-    let hasResponded = false;
-    void results.finally(() => (hasResponded = true));
-    await expect.poll(() => hasResponded || late().waiters() > 0, { interval: 5 }).toBe(true);
-    late().holdApply(false, held);
-    const merged = Object.assign({}, ...[...inherits, 'shop'].map((one) => model[one])) as object;
-    expect(await results, `step ${step}`).toEqual([merged, merged]);
-  }
+  const hold = async (choice: number) => {
+    const group = choice === 0 ? 'default' : 'g';
+    late().holdApply(true, group);
+    return () => late().holdApply(false, group);
+  };
+  const disturb = async () => bed().routed(...(moves.shift() as [string, string]));
+  const node = { url: bed().urls[LATE] ?? '', key: bed().apis.adminKey, client: client(undefined, LATE) };
+  await compareWithModel(client(), { ...node, hold, disturb, waiters: async () => late().waiters() }, seed);
 });

@@ -1,0 +1,105 @@
+/** Checks of inheritance that run on nodes in one process, and on real ones with each log. */
+import { expect } from 'vitest';
+import { SeededRandom } from '../../../../e2e/cluster/seeded-random.ts';
+import type { ConfmanClient } from '../../../../lib/client/create-client.ts';
+import type { Snapshot } from '../../../../lib/client/view/state.ts';
+import { routeTable } from '../../route-table.ts';
+
+export interface Caller {
+  readonly url: string;
+  readonly key: string;
+}
+
+export function valuesOf({ entries }: Snapshot): Record<string, string> {
+  return Object.fromEntries([...entries].map(([key, { value }]) => [key, value]));
+}
+
+/** @returns the status and the body */
+export async function ask(
+  { url, key }: Caller,
+  path: string,
+  more: Readonly<Record<string, string>> = {},
+  method = 'GET',
+): Promise<string> {
+  const body = method === 'GET' ? null : '{}';
+  const headers = { authorization: `Bearer ${key}`, ...(body === null ? {} : { 'content-type': 'application/json' }), ...more };
+  const response = await fetch(url + path, { method, body, headers });
+  return `${response.status} ${await response.text()}`;
+}
+
+/** The ids of the routes whose response has a text, with `shop` or `shared` in every place that takes a namespace, and `broker` as the key. */
+export async function routesWith(caller: Caller, text: string): Promise<readonly string[]> {
+  const found = new Set<string>();
+  for (const { id, method, path } of routeTable(false).filter(({ kind }) => kind !== 'stream' && kind !== 'write')) {
+    for (const namespace of ['shop', 'shared']) {
+      const url = path.replace(':namespace', namespace).replace(':key', 'broker').replaceAll(/:\w+/g, '1');
+      for (const query of ['', `?namespace=${namespace}`, '?namespace=shop&previews=true&inherited=true', '?search=marker', '?revision=2'])
+        if ((await ask(caller, url + query, {}, method)).includes(text)) found.add(id);
+    }
+  }
+  for (const path of ['/v1/kv/shop/broker?raw', '/v1/kv/shared/broker?raw'])
+    if ((await ask(caller, path)).includes(text)) found.add('consul');
+  return [...found].toSorted();
+}
+
+export interface Lagging extends Caller {
+  readonly client: ConfmanClient;
+  /** Holds the node back, in a group that `choice` may pick. @returns a function that lets it go on */
+  readonly hold: (choice: number) => Promise<() => unknown>;
+  readonly waiters: () => Promise<number>;
+  /** Called three times between steps. */
+  readonly disturb: () => Promise<unknown>;
+}
+
+/** Changes three layers and their links at random, and compares a view and a read at a lagging node with a plain merge. */
+export async function compareWithModel({ config, policies }: ConfmanClient, late: Lagging, seed: number): Promise<void> {
+  const random = new SeededRandom(seed);
+  const [base, shared, own] = ['base/model', 'shared/model', 'shop/model'];
+  const model = new Map([base, shared, own].map((namespace) => [namespace, new Map([['k0', namespace]])]));
+  for (const namespace of model.keys()) await config.put(namespace, 'k0', { value: namespace });
+  await policies.put(base, { sharedWith: [own] });
+  const minVersion = (await policies.put(shared, { sharedWith: [own] })).meta.token ?? '';
+  const view = await late.client.subscribe(own, { minVersion, consistency: 'linearizable' });
+  let inherits: string[] = [];
+  const change = async (value: string): Promise<{ readonly meta: { readonly token: string | null } }> => {
+    const [[namespace, layer], key] = [random.pick([...model]), random.pick(['k0', 'k1', 'k2'])];
+    if (random.below(4) === 0)
+      return policies.put(own, { inherits: (inherits = random.pick([[], [shared], [base, shared], [shared, base]])) });
+    if (random.below(2) === 0 && layer.delete(key)) return config.delete(namespace, key);
+    layer.set(key, value);
+    return config.put(namespace, key, { value });
+  };
+  try {
+    for (let step = 0; step < 40; step++) {
+      if (step % 13 === 12) await late.disturb();
+      const release = await late.hold(random.below(2));
+      const token = (await change(`v${step}`)).meta.token ?? '';
+      const results = Promise.all([
+        view.atLeast(token).then(() => valuesOf(view.snapshot())),
+        ask(late, `/api/v1/namespaces/${encodeURIComponent(own)}/resolved?format=json&plain=true`, {
+          'x-confman-min-version': token,
+          'x-confman-max-wait': '30s',
+        }).then((text) => JSON.parse(text.slice(4)) as unknown),
+      ]);
+      // Whatever does not wait for the node has responded by then, with a wrong result.
+      let hasResponded = false;
+      void results.finally(() => (hasResponded = true));
+      await expect.poll(async () => hasResponded || (await late.waiters()) > 0, { interval: 5 }).toBe(true);
+      await release();
+      const merged = Object.fromEntries([...inherits, own].flatMap((namespace) => [...(model.get(namespace) ?? [])]));
+      expect(await results, `step ${step}`).toEqual([merged, merged]);
+    }
+  } finally {
+    view.close();
+  }
+}
+
+/** Links 500 namespaces, each with a schema of its own, to a source that is shared with `many`. */
+export async function linkMany({ config, policies }: ConfmanClient, source: string): Promise<void> {
+  const link = async (at: number): Promise<unknown> => {
+    await config.put(`many/${at}`, 'k', { value: 'v' });
+    return policies.put(`many/${at}`, { inherits: [source], schemas: [{ keys: 'broker', schema: { maxLength: 100 + at } }] });
+  };
+  for (let at = 0; at < 500; at++) await link(at);
+  await expect(link(500)).rejects.toThrow('500 consumers');
+}
