@@ -1,4 +1,5 @@
 /** The rules of links: consent, schemas, required keys, and no way around review. */
+import { MESSAGE_CHARS_MAX } from '../../../lib/contract/schemas/common.ts';
 import { expect, test } from 'vitest';
 import type { Policy } from '../../../lib/contract/schemas/policies.ts';
 import { linksFixture } from './testing/links-fixture.ts';
@@ -100,9 +101,10 @@ test('under review, a link that alters values is an emergency, and one that alte
   await expect(save('shop', { ...LINKED, review, emergency: false }, { emergency: 'x' })).rejects.toMatchObject(
     refusal('link-conflict', 'allows no emergency'),
   );
-  await save('shop', { ...LINKED, review }, { emergency: 'Broker is down' });
+  const message = 'Use the shared broker'.padEnd(MESSAGE_CHARS_MAX, '.');
+  await save('shop', { ...LINKED, review }, { emergency: 'Broker is down', message });
   const [event] = await client().audit({ action: 'policy.weakened', namespace: 'shop' }).all();
-  expect(event?.message).toContain('Emergency: Broker is down');
+  expect(event?.message).toContain(`Emergency: Broker is down\n${message}`);
   await expect(client().policies.delete('shop')).rejects.toMatchObject({ code: 'emergency-required' });
 });
 

@@ -205,7 +205,7 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
     const content = body === null ? null : JSON.stringify(edit.after);
     const isEmergency = relinked.links?.emergency === true;
     const weakens = isEmergency || weakened(path, edit.before, edit.after).length > 0;
-    const message = isEmergency ? `Emergency: ${input.emergency}` : (body?.message ?? '');
+    const message = [isEmergency ? `Emergency: ${input.emergency}` : '', body?.message ?? ''].filter((part) => part !== '').join('\n');
     // Like a restriction, a link has to be known to a node before it serves what was written afterwards.
     return { content, message, weakens, restricts: restricts(body) || isLinking(body) || undefined };
   });
