@@ -12,7 +12,7 @@ import { RESTRICTED } from '../../restricted.ts';
 
 export async function ls(run: Run, [namespaceText]: readonly string[]): Promise<undefined> {
   const namespace = namespaceText === undefined ? null : namespaceArgument(namespaceText);
-  if (namespace === null) await warnOfOptions(run, ['values'], 'without a namespace');
+  if (namespace === null) await warnOfOptions(run, ['values', 'own'], 'without a namespace');
   await withClient(run, async (connection) => {
     if (namespace === null) await listNamespaces(run, connection);
     else await listEntries(run, connection, namespace);
