@@ -97,12 +97,12 @@ export function ReachNotice({ namespace, changes }: { readonly namespace: string
 
 /** The sources of a consumer, or the consumers of a source. */
 export function LinksBar({ namespace }: { readonly namespace: string }): ReactElement {
-  const { inherits, sharedWith = [] } = usePolicies().get(namespace) ?? {};
+  const { inherits = [], sharedWith = [] } = usePolicies().get(namespace) ?? {};
   const { reach } = useReach(namespace, undefined);
   const count = reach === undefined ? null : reach.consumers.length + reach.hidden.namespaces;
   return (
     <section aria-label="Shared values" className="shrink-0 border-b bg-sunken px-4 py-1.5 text-xs text-ink-soft">
-      {inherits !== undefined ? (
+      {inherits.length > 0 ? (
         <p>
           Inherits from{' '}
           {inherits.map((source, at) => (
