@@ -1,4 +1,5 @@
 /** Inherited values: a consumer links sources, and its values are resolved on read from these layers. */
+import { compareKeys } from './key-order.ts';
 
 export const SOURCES_MAX = 4;
 export const CONSUMERS_MAX = 500;
@@ -33,9 +34,5 @@ export function resolveLayers<E extends { readonly key: string; readonly namespa
 
 /** Sorts by the UTF-8 bytes of the keys, as nodes list entries. */
 export function inKeyOrder<E extends { readonly key: string }>(entries: Iterable<E>): readonly E[] {
-  // Surrogates are smaller code units than the rest of the basic plane, but stand for larger code points.
-  const sortable = (key: string): string => key.replaceAll(/[\u{10000}-\u{10FFFF}]/gu, '\uFFFF$&');
-  return Array.from(entries, (entry) => ({ entry, text: sortable(entry.key) }))
-    .toSorted((a, b) => Number(a.text > b.text) - Number(a.text < b.text))
-    .map(({ entry }) => entry);
+  return [...entries].toSorted((a, b) => compareKeys(a.key, b.key));
 }

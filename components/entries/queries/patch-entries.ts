@@ -1,21 +1,10 @@
 import type { InfiniteData } from '@tanstack/react-query';
 import type { Answer } from '../../../lib/client/types.ts';
+import { compareKeys } from '../../../lib/contract/key-order.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import type { EntryList } from '../../../lib/contract/schemas/entries.ts';
 
 export type EntryPages = InfiniteData<Answer<EntryList>, string | undefined>;
-
-/** Compares keys by code points, as the server sorts them. Comparing strings would misplace surrogate pairs. */
-export function compareKeys(a: string, b: string): number {
-  if (a === b) return 0;
-  const [left, right] = [a[Symbol.iterator](), b[Symbol.iterator]()];
-  for (;;) {
-    const [x, y] = [left.next(), right.next()];
-    if (x.done === true || y.done === true) return x.done === true ? -1 : 1;
-    const difference = (x.value.codePointAt(0) ?? 0) - (y.value.codePointAt(0) ?? 0);
-    if (difference !== 0) return difference;
-  }
-}
 
 /**
  * Updates one key in a list after it was changed, created or deleted. A later revision in the list is kept. All pages show one state, so a

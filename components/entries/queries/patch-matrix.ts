@@ -2,7 +2,7 @@ import type { Revision } from '../../../lib/contract/model.ts';
 import { previewOf } from '../../../lib/contract/preview.ts';
 import type { ComparedCell, ComparedRow } from '../../../lib/contract/schemas/compare.ts';
 import type { Matrix, MatrixView } from './matrix.ts';
-import { compareKeys } from './patch-entries.ts';
+import { compareKeys } from '../../../lib/contract/key-order.ts';
 
 const MISSING: ComparedCell = {
   state: 'missing',
