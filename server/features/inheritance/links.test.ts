@@ -102,7 +102,7 @@ test('under review, a link that alters values is an emergency, and one that alte
     refusal('link-conflict', 'allows no emergency'),
   );
   const message = 'Use the shared broker'.padEnd(MESSAGE_CHARS_MAX, '.');
-  await save('shop', { ...LINKED, review }, { emergency: 'Broker is down', message });
+  await client().policies.put('shop', { ...LINKED, review, message }, { confirm: true, emergency: 'Broker is down' });
   const [event] = await client().audit({ action: 'policy.weakened', namespace: 'shop' }).all();
   expect(event?.message).toContain(`Emergency: Broker is down\n${message}`);
   await expect(client().policies.delete('shop')).rejects.toMatchObject({ code: 'emergency-required' });
