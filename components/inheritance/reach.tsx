@@ -96,9 +96,10 @@ export function ReachNotice({ namespace, changes }: { readonly namespace: string
 }
 
 /** The sources of a consumer, or the consumers of a source. */
-export function LinksBar({ namespace }: { readonly namespace: string }): ReactElement {
+export function LinksBar({ namespace }: { readonly namespace: string }): ReactElement | null {
   const { inherits = [], sharedWith = [] } = usePolicies().get(namespace) ?? {};
   const { reach } = useReach(namespace, undefined);
+  if (inherits.length + sharedWith.length === 0) return null;
   const count = reach === undefined ? null : reach.consumers.length + reach.hidden.namespaces;
   return (
     <section aria-label="Shared values" className="shrink-0 border-b bg-sunken px-4 py-1.5 text-xs text-ink-soft">

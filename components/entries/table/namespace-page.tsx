@@ -95,7 +95,7 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
   return (
     <InheritedProvider value={inherited}>
       <NamespaceHeader namespace={namespace} current="entries" />
-      <Suspense>{(inherits?.length ?? 0) + (sharedWith?.length ?? 0) === 0 ? null : <LinksBar namespace={namespace} />}</Suspense>
+      <Suspense>{(inherits ?? sharedWith) === undefined ? null : <LinksBar namespace={namespace} />}</Suspense>
       <div className="flex min-h-13 flex-wrap items-center gap-2 border-b px-4 py-2">
         <TextInput
           ref={filterInput}
