@@ -1,6 +1,5 @@
 /** The states that the agent serves. They are those that the supervisor has switched to, which can be behind the views. */
 import { hash } from 'node:crypto';
-import type { ConfmanClient } from '../../../../../lib/client/create-client.ts';
 import { type ConfmanError, isConfmanError } from '../../../../../lib/client/errors.ts';
 import type { FullEntry } from '../../../../../lib/client/resources/config.ts';
 import { includes } from '../../../../../lib/client/view/freshness.ts';
@@ -41,7 +40,6 @@ interface Table {
 }
 
 export interface Cluster {
-  readonly client: ConfmanClient;
   readonly views: ReadonlyMap<string, View>;
 }
 
