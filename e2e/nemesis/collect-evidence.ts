@@ -70,8 +70,8 @@ export async function collectEvidence(
 }
 
 /**
- * Returns messages of processes that ended themselves or were quarantined without a reason. Reasons are a write error that `disk-fails` has
- * caused, and a lost disk or a removal (`struck`).
+ * Returns messages of processes that failed a request, or that ended themselves or were quarantined without a reason. Reasons are a write
+ * error that `disk-fails` has caused, and a lost disk or a removal (`struck`).
  */
 export function* unexpectedEnds(cluster: RealCluster, struck: ReadonlySet<NodeProcess>): Iterable<Finding> {
   for (const node of cluster.nodes) {
@@ -80,6 +80,8 @@ export function* unexpectedEnds(cluster: RealCluster, struck: ReadonlySet<NodePr
       const isFair =
         /EFBIG|file too large|disk I\/O error/i.test(line) || (struck.has(node) && line.includes('was removed from the cluster'));
       if (line.startsWith('confman node:') && !isFair) yield { rule: 'processes', text: `${node.id} ended itself: ${line.slice(0, 300)}` };
+      // A response with the status 500 does not say why.
+      if (line.includes('"msg":"a request failed"')) yield { rule: 'answers', text: `${node.id} logged: ${line.slice(0, 1_000)}` };
       if (line.includes('"msg":"replica-quarantined"') && !struck.has(node))
         yield { rule: 'processes', text: `${node.id} went out of service: ${line.slice(0, 300)}` };
     }

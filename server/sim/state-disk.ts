@@ -247,7 +247,7 @@ class SimStateStorage implements StateStorage {
     return staged;
   }
 
-  install(group: string, staged: StagedState, old: OpenedState): OpenedState {
+  install(group: string, staged: StagedState, old: OpenedState, switched?: (state: OpenedState) => void): OpenedState {
     const { bytes, position } = staged as Staged;
     const opened = this.#disk
       .group(group)
@@ -256,6 +256,7 @@ class SimStateStorage implements StateStorage {
         this.#watcher(group),
       );
     this.#watcher(group).point('install');
+    switched?.(opened);
     return opened;
   }
 }

@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { copyFileSync, existsSync, readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { must } from '../../../lib/kernel/assert.ts';
 import { GENESIS, inTempDir, member } from '../../state/testing/harness.ts';
@@ -24,5 +24,23 @@ test('a group that begins again after its removal never has the files of before:
       return machine.path;
     });
     expect(paths[0]).not.toBe(paths[1]);
+  });
+});
+
+test('a snapshot is announced while the file that it replaces can still be opened', () => {
+  inTempDir((dir) => {
+    const storage = new FileStateStorage(dir, NO_COPIES);
+    const { group } = GENESIS.identity;
+    const position = { term: 1, index: 1 };
+    storage.create(GENESIS.identity, { position, voters: [member('n1')], level: 1 });
+    const before = storage.livePath(group);
+    const staged = { position, path: `${dir}/side-in.db`, discard: () => undefined };
+    copyFileSync(before, staged.path);
+    const announced: unknown[] = [];
+    const { machine } = storage.install(group, staged, must(storage.open(group), 'just created'), ({ generation }) => {
+      announced.push([generation, existsSync(before)]);
+    });
+    machine.close();
+    expect([announced, existsSync(before)]).toEqual([[[2, true]], false]);
   });
 });

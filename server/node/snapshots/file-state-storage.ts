@@ -179,7 +179,7 @@ export class FileStateStorage implements StateStorage {
     return staged;
   }
 
-  install(group: string, staged: StagedState, old: OpenedState): OpenedState {
+  install(group: string, staged: StagedState, old: OpenedState, switched?: (state: OpenedState) => void): OpenedState {
     const { path, position } = staged as StagedFile;
     const pointer: StatePointer = {
       format: 1,
@@ -194,6 +194,7 @@ export class FileStateStorage implements StateStorage {
     fsyncDir(this.#dir);
     writeStatePointer(this.#dir, group, pointer);
     const opened = this.#opened(group, pointer);
+    switched?.(opened);
     this.#removeOthers(group, pointer.generation);
     return opened;
   }

@@ -73,6 +73,10 @@ export interface StateStorage {
    * @throws if the copy is damaged, or its position differs from `expected`
    */
   stage(group: string, expected: LogPosition, chunks: AsyncIterable<Uint8Array>): Promise<StagedState>;
-  /** Puts a staged copy in force, atomically and durably, in place of `old`, which is closed. */
-  install(group: string, staged: StagedState, old: OpenedState): OpenedState;
+  /**
+   * Puts a staged copy in force, atomically and durably, in place of `old`, which is closed.
+   *
+   * @param switched tells other threads of the new state. It is called before the old file is removed, which they may be about to open
+   */
+  install(group: string, staged: StagedState, old: OpenedState, switched?: (state: OpenedState) => void): OpenedState;
 }

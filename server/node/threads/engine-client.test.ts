@@ -73,6 +73,17 @@ test.each([
   expect(await client[method]('default', { type: 'guard' })).toBe('state/state-default-2.db');
 });
 
+test.each(['removed', 'joining'] as const)('a scan that loses its file to a replica that is %s is retryable', async (condition) => {
+  const sharedStatus = new SharedStatus();
+  let opensBefore = 1;
+  const client = await serving(sharedStatus, () => {
+    if (opensBefore-- !== 0) return;
+    sharedStatus.write(0, { ...sharedStatus.read(0), condition });
+    throw new Error('unable to open database file');
+  });
+  await expect(client.scan('default', { type: 'guard' })).rejects.toMatchObject({ name: 'ReplicaUnavailableError', condition });
+});
+
 test('a command above the level of its group is refused as not ready', async () => {
   const client = await serving(new SharedStatus());
   const command = { actor: { keyId: '', name: '' }, requestId: '', idempotency: null, body: { type: 'finish-purge', id: 1 } } as const;

@@ -322,6 +322,8 @@ export class EngineClient implements Engine {
       const answer = await this.#scans.scan(opened.path, opened.generation, query);
       if (!this.#groups.isReplaced(opened)) return answer;
     } catch (error) {
+      // A replica that leaves service may lose its file before the reader thread has opened it.
+      this.#readable(group);
       if (!this.#groups.isReplaced(opened)) throw this.#damaged(group, error);
     }
     return this.scan(group, query);

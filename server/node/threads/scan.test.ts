@@ -26,6 +26,13 @@ test('a search over all groups opens each state once, however often it is asked'
   client.close();
 });
 
+test('a scan that the stop of the node ends is retryable', async () => {
+  const client = new ScanClient(new MessageChannel().port1);
+  const scan = client.scan('state-g-1.db', 1, { type: 'registry' });
+  client.close();
+  await expect(scan).rejects.toMatchObject({ name: 'ReplicaUnavailableError', condition: 'stopping' });
+});
+
 test('an index leaves the processor to writes while there are many, and catches up after them', async () => {
   let portions = 0;
   let newest = 0;

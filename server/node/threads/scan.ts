@@ -1,6 +1,6 @@
 /** Long reads on a thread of their own: searches, exports, audit scans, hashes. */
 import type { MessagePort } from 'node:worker_threads';
-import { ScanBusyError } from '../../engine/types.ts';
+import { ReplicaUnavailableError, ScanBusyError } from '../../engine/types.ts';
 import { GROUPS_MAX } from '../../shards/changes.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
 import type { Query, QueryName, ReadAnswer, StateReader } from '../../state/types.ts';
@@ -58,7 +58,7 @@ export class ScanClient {
   }
 
   close(): void {
-    for (const asked of this.#asked.values()) asked.reject(new Error('the node stops'));
+    for (const asked of this.#asked.values()) asked.reject(new ReplicaUnavailableError('stopping'));
     this.#asked.clear();
     this.#port.close();
   }

@@ -433,20 +433,22 @@ export class GroupReplica {
       () => `group ${this.group}: no staged copy for snapshot ${wanted.term}:${wanted.index}`,
     );
     this.#staged = null;
-    this.#state = this.#storage.install(this.group, staged, this.#state);
-    this.applying.committed(wanted.index);
-    this.proposals.skippedTo(wanted.index);
-    this.#core.appliedTo(wanted.index);
+    this.#storage.install(this.group, staged, this.#state, (state) => {
+      this.#state = state;
+      this.applying.committed(wanted.index);
+      this.proposals.skippedTo(wanted.index);
+      this.#core.appliedTo(wanted.index);
+      this.#stamper.raise(this.machine.lastStamp());
+      this.#callbacks.membersChanged();
+      this.#callbacks.reopened(state);
+    });
     this.#counters.snapshotsInstalled += 1;
-    this.#stamper.raise(this.machine.lastStamp());
     this.#logger('info', 'snapshot-installed', {
       group: this.group,
       index: wanted.index,
       term: wanted.term,
       generation: this.#state.generation,
     });
-    this.#callbacks.reopened(this.#state);
-    this.#callbacks.membersChanged();
     return true;
   }
 

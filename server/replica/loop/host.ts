@@ -210,6 +210,7 @@ export class ReplicaHost implements NodeGroups {
     const replica = this.#replicas.get(group);
     if (replica !== undefined) {
       replica.leaveService('removed', `group ${group} was removed from the cluster`);
+      observer.published(group);
       this.#disk.forget(group);
       for (const sender of this.#snapshots) sender.forget(group);
       this.#checkpointer.forget(group);
@@ -244,6 +245,7 @@ export class ReplicaHost implements NodeGroups {
       reopened: (state) => {
         this.#note(group, 'snapshot');
         observer.reopened(group, state);
+        observer.published(group);
       },
       membersChanged: () => {
         this.keepPeers();
