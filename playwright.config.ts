@@ -32,6 +32,8 @@ export default defineConfig({
   globalSetup: './scripts/build-for-tests.ts',
   use: {
     ...devices['Desktop Chrome'],
+    // Below the test's timeout, so that a failure names the action that hangs.
+    actionTimeout: 90_000,
     launchOptions: { args: QUIET, ...(executablePath === null ? {} : { executablePath }) },
     // Recording every test to keep that of a failed one takes a good part of two cores.
     trace: process.env['CONFMAN_TRACE'] === '1' ? 'retain-on-failure' : 'off',

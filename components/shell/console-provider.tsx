@@ -12,6 +12,7 @@ import type { Reader } from './queries/reader.ts';
 import type { ReadingChoice } from './reads/token-cookie.ts';
 import { encodeReadingCookie, readingCookieName } from './reads/token-cookie.ts';
 import { nodeBehind, setNodeBehind } from './reads/node-behind.ts';
+import { sharingWaits } from './reads/shared-wait.ts';
 import { SignInWhenEnded } from './sign-in/sign-in-when-ended.tsx';
 import { browserSlots, cookieSlot, tokenStorage } from './reads/token-storage.ts';
 import { watchSession } from './sign-in/watch-session.ts';
@@ -85,7 +86,7 @@ export function ConsoleProvider({
         timeouts: { totalMs: 12_000 },
         fetch: watchSession(
           forwardingReads(
-            async (url, init) => fetch(url, init),
+            sharingWaits(async (url, init) => fetch(url, init), WAIT_MS),
             () => nodeBehind(clusterId) !== null,
           ),
           () => setEnded(true),

@@ -178,6 +178,12 @@ test('shows a restore, a deletion and a new namespace that its node has not appl
 
     await follow(page, paths.namespace(namespace));
     await expect(config.table).toContainText('first');
+    // The dialog's script needs one of the browser's six connections while all reads of the page are being retried.
+    let retries = 0;
+    await page.waitForResponse((response) => {
+      if (response.status() === 503 && response.request().headers()['x-confman-max-wait'] !== '300ms') retries += 1;
+      return retries > 6;
+    });
     await config.select('pool');
     await page.getByRole('button', { name: /^Delete/ }).click();
     await config.dialog.getByRole('button', { name: /^Delete/ }).click();
