@@ -156,6 +156,8 @@ export class Feed {
       } catch (cause) {
         if (stream.signal.aborted) continue;
         this.#error = isConfmanError(cause) ? cause : new ConfmanError('invalid-answer', String(cause), { cause });
+        // After a restore, no node can honour that token. The next stream says again if the links have changed.
+        if (!this.#error.retryable) links = undefined;
         this.#parts.onStatus();
         const delayMs = pauseBefore(failures++, this.#error.retryable ? retry : refusedRetry, null, () => environment.random());
         await pause(environment, delayMs, signal).catch(() => undefined);

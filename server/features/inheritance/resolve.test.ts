@@ -121,6 +121,26 @@ test('a view starts from its last known good values with the inherited ones, and
   expect(valuesOf(view.snapshot())).toEqual({ broker: 'two', port: '80' });
 });
 
+test('a view recovers if a restore makes the token of a change of its links unusable', async () => {
+  let refused: string | undefined;
+  let isRelinked = false;
+  const restored = client(undefined, 0, {
+    fetch: async (url, init) => {
+      const { 'x-confman-min-version': token, ...headers } = init.headers;
+      if (isRelinked && url.includes('/config')) refused ??= token;
+      if (refused === undefined || token !== refused) return fetch(url, init);
+      return fetch(url, { ...init, headers: { ...headers, 'x-confman-min-version': refused.replace(/^\w+\.\w+/, '00000000.00000000') } });
+    },
+  });
+  const view = await restored.subscribe('shop');
+  await client().config.put('shop', 'port', { value: '81' });
+  await expect.poll(() => view.get('port')).toBe('81');
+  isRelinked = true;
+  await client().policies.put('shop', { inherits: ['shared'] });
+  await expect.poll(() => view.get('broker')).toBe('amqp://one');
+  expect(refused).toBeDefined();
+});
+
 test.each([1, 2, 3])('with the token of each change, views and reads equal a plain merge (seed %i)', async (seed) => {
   expect.hasAssertions();
   const moves = [
