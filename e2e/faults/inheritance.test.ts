@@ -201,6 +201,19 @@ for (const { title, isInstalled, startStore } of [RAFT, POSTGRES])
       expect(await ok('plan', 'shared.json', '-n', SOURCE)).toMatch(/Reaches 3 inheriting namespaces[^]*own\/prod: 1 instance/);
     });
 
+    test('plan --read-only refuses to prune a required key, unless it is inherited', async () => {
+      const { config, policies } = clientOf();
+      for (const key of ['v', 'port', 'name']) await config.put('needy/prod', key, { value: 'own' });
+      await policies.put('needy/prod', { inherits: [SOURCE], required: ['v', 'port'] });
+      onTestFinished(async () => void (await policies.delete('needy/prod')));
+      const plan = async (content: object): Promise<string> => {
+        writeFileSync(join(bed.cwd, 'needy.json'), JSON.stringify(content));
+        return cli('plan', 'needy.json', '-n', 'needy/prod', '--prune', '--read-only');
+      };
+      expect(await plan({ name: 'own', v: 'own' })).toMatch(/^refused[^]*requires port[^]*required-key/);
+      expect(await plan({ name: 'own', port: 'own' })).toMatch(/^(?!refused)[^]*v then inherits/);
+    });
+
     test('a candidate of the source is accepted by a program that still uses older values of other keys', async () => {
       let started: Snapshot | undefined;
       const view: View = await clientOf(viewerKey).subscribe(CART, {

@@ -197,7 +197,9 @@ async function checked(run: Run, connection: Connection, plan: Plan, mayPropose:
     ];
     compared.notes.push(...notes.map((text) => ({ path, text })));
   }
-  return flagOption(run, 'readOnly') ? validateLocally(run, compared, policyOf) : validatePlan(run, connection, compared, mayPropose);
+  return flagOption(run, 'readOnly')
+    ? validateLocally(run, compared, policyOf, inherited)
+    : validatePlan(run, connection, compared, mayPropose);
 }
 
 async function failOnErrors(run: Run, plan: Plan, message: string): Promise<void> {

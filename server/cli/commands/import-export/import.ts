@@ -38,15 +38,11 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
   return withClient(run, async (connection) => {
     const made = await makePlan(connection, source, { ...valueOptions(run), strict: false, deletes: deletes ? 'namespaces' : 'none' });
     const policyOf = await readPolicies(connection.client, planReads(connection));
-    const compared = checkFiles(
-      run,
-      made,
-      policyOf,
-      await inheritedKeys(connection.client, policyOf, made.namespaces.keys(), planReads(connection)),
-    );
+    const inherited = await inheritedKeys(connection.client, policyOf, made.namespaces.keys(), planReads(connection));
+    const compared = checkFiles(run, made, policyOf, inherited);
     if (dryRun && (await connection.client.signIn.whoAmI({ ...connection.read, session: false })).data.role === 'viewer') {
       compared.notes.push({ path, text: 'you may not write, so the changes were validated only against the policies' });
-      return report(run, connection, validateLocally(run, compared, policyOf));
+      return report(run, connection, validateLocally(run, compared, policyOf, inherited));
     }
     // A partial import without a preview meets the same refusals when it writes.
     const previews = dryRun || (run.io.stdin.isTerminal && !flagOption(run, 'yes'));

@@ -35,11 +35,10 @@ export function validateValue(
   return found === undefined ? null : toSchemaErrors(entry, found, rules);
 }
 
-function errorsOf(change: Change, policyOf: PolicyOf, lineOf: LineOf): readonly Refused[] {
+function errorsOf(change: Change, policyOf: PolicyOf, isInherited: boolean, lineOf: LineOf): readonly Refused[] {
   const { namespace, operation, now } = change;
   const { key } = operation;
-  // Only the server knows whether a source has the key.
-  const path = operation.op === 'delete' && policyOf(namespace)?.inherits === undefined ? requiredBy(namespace, policyOf, key) : null;
+  const path = operation.op === 'delete' && !isInherited ? requiredBy(namespace, policyOf, key) : null;
   if (path !== null) return [{ ...originOf(change), reason: `${requiredText(path, namespace, key)} (required-key)` }];
   if (operation.op !== 'put') return [];
   const { value, type = now?.type ?? 'text' } = operation;
@@ -65,10 +64,13 @@ function needsOf(run: Run, namespace: string, changes: readonly Change[], policy
   return texts.map((text) => ({ path: namespace, text }));
 }
 
-/** Returns the plan without the changes that the policies refuse. */
-export function validateLocally(run: Run, plan: Plan, policyOf: PolicyOf): Plan {
+/** Returns the plan without the changes that the policies refuse. @param inherited the keys that each consumer inherits */
+export function validateLocally(run: Run, plan: Plan, policyOf: PolicyOf, inherited: ReadonlyMap<string, readonly string[]>): Plan {
+  const offered = new Map([...inherited].map(([namespace, keys]) => [namespace, new Set(keys)]));
   const lineOf = lineFinderIn(run.io.cwd);
-  const errors = plan.changes.map((change) => errorsOf(change, policyOf, lineOf));
+  const errors = plan.changes.map((change) =>
+    errorsOf(change, policyOf, offered.get(change.namespace)?.has(change.operation.key) === true, lineOf),
+  );
   const changes = plan.changes.filter((_, at) => errors[at]?.length === 0);
   const needs = [...groupBy(changes, ({ namespace }) => namespace)].flatMap(([namespace, own]) => needsOf(run, namespace, own, policyOf));
   return { ...plan, changes, refused: [...plan.refused, ...errors.flat()], notes: [...plan.notes, ...needs] };
