@@ -14,7 +14,7 @@ import { fieldText } from '../ui/field.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
-import { countOf } from '../../lib/changes/rollout-text.ts';
+import { countOf } from '../../lib/kernel/count-of.ts';
 import type { RolloutAction } from '../../lib/contract/rollouts.ts';
 import type { Rollout } from '../../lib/contract/schemas/rollouts.ts';
 import { RequiredField, StepDialog, StepError } from './step-dialog.tsx';

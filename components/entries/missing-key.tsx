@@ -12,7 +12,8 @@ import { useInheritedIn } from '../inheritance/inherited.tsx';
 export function MissingKey({ namespace, entryKey }: { readonly namespace: string; readonly entryKey: string }): ReactElement {
   const { reader } = useConsole();
   const last = useInfiniteQuery(historyQuery(reader, namespace, entryKey)).data?.pages[0]?.data.items[0];
-  const inherited = useInheritedIn([namespace]).get(editId({ namespace, key: entryKey }));
+  const { entries, unknown } = useInheritedIn([namespace]);
+  const inherited = entries.get(editId({ namespace, key: entryKey }));
   if (inherited !== undefined)
     return (
       <>
@@ -22,7 +23,7 @@ export function MissingKey({ namespace, entryKey }: { readonly namespace: string
   if (last?.deleted !== true)
     return (
       <>
-        {namespace} has no key {entryKey}.
+        {namespace} has no {unknown.length > 0 ? 'own entry' : 'key'} {entryKey}.
       </>
     );
   return (

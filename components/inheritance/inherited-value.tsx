@@ -3,16 +3,14 @@
 import { CornerDownRight } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
 import type { Entry } from '../../lib/contract/model.ts';
-import { isSecretKey } from '../../lib/contract/secrets.ts';
-import { useEnvironment } from '../policies/environment.tsx';
-import { SecretLine, useMasks } from '../policies/secret-masking.tsx';
+import { SecretLine } from '../policies/secret-masking.tsx';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 
 export interface InheritedValueProps {
-  readonly consumer: string;
   readonly entry: Entry;
+  readonly isSecret: boolean;
   /** Name of the cell for screen readers. */
   readonly name: string;
   readonly tabIndex: number;
@@ -23,9 +21,8 @@ export interface InheritedValueProps {
 }
 
 /** A cell without an own entry: the inherited value, its origin, and the way to override it. */
-export function InheritedValue({ consumer, entry, name, tabIndex, onOverride, children }: InheritedValueProps): ReactElement {
-  const { namespace: origin, key, value, restricted } = entry;
-  const isSecret = [useMasks(consumer), useEnvironment(origin)].some((masks) => isSecretKey(masks, key, value));
+export function InheritedValue({ entry, isSecret, name, tabIndex, onOverride, children }: InheritedValueProps): ReactElement {
+  const { namespace: origin, restricted } = entry;
   return (
     <span className="@container relative flex h-7 min-w-0 flex-1 items-center gap-2">
       <span className="flex min-w-8 shrink items-center italic">

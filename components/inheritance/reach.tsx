@@ -2,13 +2,14 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { Fragment, type ReactElement } from 'react';
-import { counted, overrideText, reachText } from '../../lib/contract/reach-text.ts';
+import { overrideText, reachText } from '../../lib/contract/reach-text.ts';
+import { countOf } from '../../lib/kernel/count-of.ts';
 import type { Reach } from '../../lib/contract/schemas/inheritance.ts';
 import { editId } from '../../lib/changes/edit.ts';
-import { isSecretKey, masksAmong } from '../../lib/contract/secrets.ts';
+import { masksAmong } from '../../lib/contract/secrets.ts';
 import { covers } from '../../lib/contract/scope.ts';
 import { joinTruncated, truncateList } from '../../lib/kernel/truncate.ts';
-import { usePolicies, usePolicyOf } from '../policies/environment.tsx';
+import { useEnvironment, usePolicies } from '../policies/environment.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
 import { keys as queryKeys } from '../shell/queries/keys.ts';
@@ -53,7 +54,7 @@ function Consumers({ reach: { consumers } }: { readonly reach: Reach }): ReactEl
         <li key={namespace}>
           <NamespaceLink namespace={namespace} />:{' '}
           {[
-            ...(reached ? [counted(instances, 'instance')] : []),
+            ...(reached ? [countOf(instances, 'instance')] : []),
             ...(overrides.length === 0 ? [] : [`overrides ${joinTruncated(overrides, KEYS_NAMED_MAX)}`]),
           ].join('; ')}
         </li>
@@ -65,15 +66,11 @@ function Consumers({ reach: { consumers } }: { readonly reach: Reach }): ReactEl
 type Changes = readonly { readonly key: string; readonly op?: string; readonly after?: unknown }[];
 
 function Overrides({ namespace, changes }: { readonly namespace: string; readonly changes: Changes }): ReactElement | null {
-  const inherited = useInheritedIn([namespace]);
-  const policyOf = usePolicyOf();
+  const { entries } = useInheritedIn([namespace]);
+  const masks = masksAmong(useEnvironment(namespace), [...entries.values()]);
   const texts = changes.flatMap(({ key, op, after }) => {
-    const entry = inherited.get(editId({ namespace, key }));
-    if (entry === undefined) return [];
-    const isSecret = [namespace, entry.namespace].some((one) =>
-      isSecretKey(masksAmong(policyOf(one), [...inherited.values()]), key, entry.value),
-    );
-    return overrideText(entry, op === 'delete' || after === null, isSecret);
+    const entry = entries.get(editId({ namespace, key }));
+    return entry === undefined ? [] : overrideText(entry, op === 'delete' || after === null, masks);
   });
   return texts.length === 0 ? null : <Notice look="info" title={truncateList(texts, KEYS_NAMED_MAX).join('. ')} />;
 }
@@ -121,7 +118,7 @@ export function LinksBar({ namespace }: { readonly namespace: string }): ReactEl
       ) : (
         <details>
           <summary className="cursor-pointer">
-            Inherited by {counted(count, 'namespace')}
+            Inherited by {countOf(count, 'namespace')}
             {reach.hidden.namespaces === 0 ? null : `, of which you cannot read ${reach.hidden.namespaces}`}
           </summary>
           <Consumers reach={reach} />

@@ -1,5 +1,6 @@
 import type { ReactElement } from 'react';
-import { countOf, gapLines, serviceLines } from '../../lib/changes/rollout-text.ts';
+import { gapLines, serviceLines } from '../../lib/changes/rollout-text.ts';
+import { countOf } from '../../lib/kernel/count-of.ts';
 import type { RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
 
 /** Which instances a rollout would use, and which readers it would not protect. */

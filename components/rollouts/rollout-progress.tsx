@@ -1,5 +1,6 @@
 import type { ReactElement } from 'react';
-import { countOf, serviceProgress } from '../../lib/changes/rollout-text.ts';
+import { serviceProgress } from '../../lib/changes/rollout-text.ts';
+import { countOf } from '../../lib/kernel/count-of.ts';
 import { failureText } from '../../lib/contract/instances.ts';
 import { isActive } from '../../lib/contract/rollouts.ts';
 import type { Rollout } from '../../lib/contract/schemas/rollouts.ts';

@@ -103,3 +103,44 @@ test('renames a consumer with its link, but no source', async ({ as, api, namesp
   await expect(page.getByRole('heading', { level: 1 })).toHaveText(after);
   expect((await inheritance.reach(shared, { consistency: 'linearizable' })).data.consumers).toMatchObject([{ namespace: after }]);
 });
+
+test('masks what only the source marks as secret, and does not copy it into an override', async ({ as, api, namespace }) => {
+  const [shared, consumer] = [`${namespace}/shared`, `${namespace}/shop`];
+  await api.fill(shared, { pin: 'Pin-Marker' });
+  await api.fill(consumer, { port: 80 });
+  await api.client.policies.put(shared, { sharedWith: [consumer], secret: ['pin'] });
+  await api.client.policies.put(consumer, { inherits: [shared] });
+  const page = await as('editor', { at: paths.namespace(consumer) });
+  const row = page.getByRole('row', { name: /pin/ });
+  await expect(row.getByRole('button', { name: 'Show the value of pin' })).toBeVisible();
+  await row.getByRole('button', { name: 'Override pin' }).click();
+  await page.getByRole('textbox', { name: /^Value/ }).fill('Own-Marker');
+  await page.keyboard.press('Control+s');
+  const { dialog } = new ServicePage(page);
+  await expect(dialog).toContainText(`pin overrides the value of ${shared}`);
+  await expect(dialog).not.toContainText('Marker');
+});
+
+test.describe('while the inherited values cannot be read', () => {
+  test.use({ tolerated: /status of 500/ });
+
+  test('says so, and calls no key missing', async ({ as, api, namespace }) => {
+    const [shared, dev, prod] = [`${namespace}/shared`, `${namespace}/shop/dev`, `${namespace}/shop/prod`];
+    for (const one of [shared, dev]) await api.fill(one, { broker: BROKER });
+    await api.fill(prod, { port: 80 });
+    await api.client.policies.put(shared, { sharedWith: [prod] });
+    await api.client.policies.put(prod, { inherits: [shared] });
+    const page = await as('editor');
+    await page.route(/\/inherited/, async (route) => route.fulfill({ status: 500, body: '' }));
+    const [notice, row] = [page.getByRole('region', { name: `Inherited values of ${prod}` }), page.getByRole('row', { name: /broker/ })];
+    await page.goto(paths.namespace(prod));
+    await expect(notice).toContainText('Try again');
+    await page.goto(paths.service(`${namespace}/shop`));
+    await expect(notice).toContainText('Try again');
+    await expect(row).toContainText('Unknown');
+    await expect(row).not.toContainText('Missing');
+    await page.unroute(/\/inherited/);
+    await expect(row).toContainText(`Inherited from${shared}`);
+    await expect(notice).toHaveCount(0);
+  });
+});

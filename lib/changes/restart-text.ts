@@ -3,7 +3,7 @@ import { failureText } from '../contract/instances.ts';
 import type { Condition } from '../contract/restarts.ts';
 import type { InstanceCondition, Restarts } from '../contract/schemas/restarts.ts';
 import { joinTruncated } from '../kernel/truncate.ts';
-import { countOf } from './rollout-text.ts';
+import { countOf } from '../kernel/count-of.ts';
 
 export const CONDITION_LABELS: Readonly<Record<Condition, string>> = {
   fallback: 'on last known good values',

@@ -1,13 +1,10 @@
 /** Describes in words what a rollout protects and what it does not, for the console and the command line alike. */
+import { countOf } from '../kernel/count-of.ts';
 import type { Rollout, RolloutPreview, RolloutService, ServicePreview } from '../contract/schemas/rollouts.ts';
 import { type Plan, isActive, planMs } from '../contract/rollouts.ts';
 import { truncateList } from '../kernel/truncate.ts';
 
 const SERVICES_SHOWN_MAX = 10;
-
-export function countOf(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}
 
 /** Returns the texts whose count is not 0. */
 function nonZero(...parts: readonly (readonly [count: number, text: string])[]): readonly string[] {

@@ -39,6 +39,12 @@ export type Secrecy = 'none' | 'fields' | 'whole';
 
 type Values = readonly (string | null | undefined)[];
 
+interface Maskable {
+  readonly key: string;
+  readonly value?: Values[number];
+  readonly secret?: true | undefined;
+}
+
 /** Whether enough of a value is no words, as in hexadecimal and Base64 text. */
 function looksRandom(value: string): boolean {
   const parts = value.slice(0, 256).split(/[-_./:,"{}[\]\s]+/);
@@ -59,11 +65,18 @@ export function hasCredential(value: string): boolean {
 }
 
 /** What the nearest policy with a matching pattern says; null if no pattern matches. */
-function isMarked(policy: Masks, key: string): boolean | null {
+function ownMark(policy: Masks, key: string): boolean | null {
   if (isRestrictedKey(policy, key)) return true;
   const patterns = patternsOfKey(policy, 'secret', key);
   const [nearest] = patterns;
   return nearest === undefined ? null : !patterns.some(({ from, value }) => from === nearest.from && value.startsWith('!'));
+}
+
+/** As `ownMark`. Without a matching pattern, a key is also marked if a source of its namespace marks it. */
+export function isMarked(policy: Masks, key: string): boolean | null {
+  const { origin } = policy;
+  const isMarkedIn = (namespace: string): boolean => ownMark({ origin: origin && { ...origin, namespace } }, key) === true;
+  return ownMark(policy, key) ?? (origin?.policyOf(origin.namespace)?.inherits?.some(isMarkedIn) === true ? true : null);
 }
 
 /** How much of the values of a key is masked. Patterns add to the detection, and only `!` removes from it. */
@@ -80,8 +93,13 @@ export function isSecretKey(policy: Masks, key: string, ...values: Values): bool
 }
 
 /** Adds to a policy the secrets among the entries of its namespace. */
-export function masksAmong(policy: Patterns, entries: readonly { readonly key: string; readonly value?: Values[number] }[]): Masks {
-  return { ...policy, containsSecret: secretFinder(entries.flatMap(({ key, value }) => secretsOf(policy, key, value))) };
+export function masksAmong(policy: Patterns, entries: readonly Maskable[]): Masks {
+  return { ...policy, containsSecret: secretFinder(entries.flatMap((entry) => secretsOf(policy, entry))) };
+}
+
+/** Whether an inherited value is masked. The reader of a consumer may not see the policy of the source, so the server marks the entry. */
+export function isInheritedSecret(masks: Masks, { key, value, secret }: Maskable): boolean {
+  return secret === true || isSecretKey(masks, key, value);
 }
 
 /** Returns the keys of a file whose values expand a masked one, however short it is. Entries come after those that they expand. */
@@ -99,8 +117,10 @@ export function keysExpandingSecrets(
 }
 
 /** Returns a value if it is a secret itself, as opposed to a text with one inside, or a setting about one. */
-function secretsOf(policy: Masks, key: string, value: Values[number]): readonly string[] {
-  return typeof value === 'string' && (isMarked(policy, key) ?? (!ABOUT_NAME.test(key) && hasSecretName(key, value))) ? [value] : [];
+function secretsOf(policy: Masks, { key, value, secret }: Maskable): readonly string[] {
+  return typeof value === 'string' && (secret ?? isMarked(policy, key) ?? (!ABOUT_NAME.test(key) && hasSecretName(key, value)))
+    ? [value]
+    : [];
 }
 
 /** Returns a test of whether a value contains one of the secrets, as an expanded `${DB_PASSWORD}` does. It reads each value once. */

@@ -3,10 +3,10 @@ import type { ConfmanClient } from '../../lib/client/create-client.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import type { InheritedOptions } from '../../lib/client/resources/inheritance.ts';
 import type { ReadOptions } from '../../lib/client/types.ts';
-import type { Entry } from '../../lib/contract/model.ts';
-import { isSecretKey, masksAmong } from '../../lib/contract/secrets.ts';
+import { masksAmong } from '../../lib/contract/secrets.ts';
 import { type PolicyOf, policyInForce } from '../../lib/contract/policy.ts';
-import { counted, overrideText, reachText } from '../../lib/contract/reach-text.ts';
+import { overrideText, reachText } from '../../lib/contract/reach-text.ts';
+import { countOf } from '../../lib/kernel/count-of.ts';
 import type { InheritedList } from '../../lib/contract/schemas/entries.ts';
 import { truncateList } from '../../lib/kernel/truncate.ts';
 
@@ -52,21 +52,15 @@ export async function reachLines(
   if (policyOf(namespace)?.inherits !== undefined) {
     const ops = new Map(changes.map(({ key, op }) => [key, op]));
     const entries = await inheritedEntries(client, namespace, { ...read, restricted: 'omit' });
-    const masks = new Map(
-      [...new Set([namespace, ...entries.map((one) => one.namespace)])].map((one) => [
-        one,
-        masksAmong(policyInForce(one, policyOf), entries),
-      ]),
-    );
-    const isSecret = ({ key, value }: Entry): boolean => [...masks.values()].some((one) => isSecretKey(one, key, value));
-    return entries.filter(({ key }) => ops.has(key)).map((entry) => overrideText(entry, ops.get(entry.key) === 'delete', isSecret(entry)));
+    const masks = masksAmong(policyInForce(namespace, policyOf), entries);
+    return entries.filter(({ key }) => ops.has(key)).map((entry) => overrideText(entry, ops.get(entry.key) === 'delete', masks));
   }
   if (policyOf(namespace)?.sharedWith === undefined) return [];
   const { data } = await client.inheritance.reach(namespace, { ...read, keys: changes.map(({ key }) => key) });
   const text = reachText(data);
   const lines = data.consumers.map(({ namespace: consumer, instances, overrides, reached }) => {
     const own = overrides.length === 0 ? [] : [`overrides ${truncateList(overrides, 5).join(', ')}`];
-    return `${consumer}: ${[...(reached ? [counted(instances, 'instance')] : []), ...own].join('; ')}`;
+    return `${consumer}: ${[...(reached ? [countOf(instances, 'instance')] : []), ...own].join('; ')}`;
   });
   return text === null ? [] : [text, ...truncateList(lines, LISTED_MAX)];
 }

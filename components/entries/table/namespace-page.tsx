@@ -38,7 +38,7 @@ import { SelectedEntries } from './selected-entries.tsx';
 import { useSelection } from './use-selection.ts';
 import { useTableView } from './use-table-view.ts';
 import { inKeyOrder } from '../../../lib/contract/inheritance.ts';
-import { type Inherited, InheritedProvider, useInheritedIn } from '../../inheritance/inherited.tsx';
+import { type Inherited, InheritedFailure, InheritedProvider, useInheritedIn } from '../../inheritance/inherited.tsx';
 import { usePolicies } from '../../policies/environment.tsx';
 import { lazyPart } from '../../ui/lazy-part.ts';
 
@@ -57,30 +57,29 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
   const about = useQuery(namespaceQuery(reader, namespace));
   const list = useInfiniteQuery(entriesQuery(reader, namespace));
   const { view, change } = useTableView();
-  const { filter } = view;
-  const deferredFilter = useDeferredValue(filter.trim().toLowerCase());
+  const deferredFilter = useDeferredValue(view.filter.trim().toLowerCase());
 
   const loaded = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
   const inherited = useInheritedIn([namespace]);
-  const isWhole = list.data !== undefined && !list.hasNextPage;
-  const all = useMemo(() => (isWhole ? withInherited(namespace, loaded, inherited) : loaded), [namespace, loaded, inherited, isWhole]);
+  const offered = list.data !== undefined && !list.hasNextPage ? inherited.entries : null;
+  const all = useMemo(() => withInherited(namespace, loaded, offered), [namespace, loaded, offered]);
   const entries = useMemo(
     () => (deferredFilter === '' ? all : all.filter(({ key }) => key.toLowerCase().includes(deferredFilter))),
     [all, deferredFilter],
   );
   const { inherits, sharedWith } = usePolicies().get(namespace) ?? {};
   const state = readState(list, entriesFailure);
-  const aboutState = readState(about, aboutFailure);
-  const missing = aboutState.failure?.code === 'namespace-not-found';
+  const missing = readState(about, aboutFailure).failure?.code === 'namespace-not-found';
   const writes = useMay('editor', namespace);
 
   // Filtering, sorting and resolving need every key, so the whole list is loaded for them.
-  const more = useNextPage(list, deferredFilter !== '' || view.sorting !== null || inherited.size > 0);
+  const more = useNextPage(list, deferredFilter !== '' || view.sorting !== null || inherited.entries.size > 0);
 
   const filterInput = useShortcuts(namespace, writes);
 
   const { selection, clear } = useSelection();
   const chosen = useMemo(() => loaded.filter(({ key }) => selection.chosen.has(key)), [loaded, selection.chosen]);
+  const first = chosen[0];
   const [setWork, dialog] = useActionDialog(namespace, clear);
   const { editing, controls } = useCellEditing([namespace]);
   const renderActions = useCallback(
@@ -89,8 +88,6 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
     ),
     [setWork],
   );
-  const first = chosen[0];
-
   const total = Math.max(about.data?.data.entries ?? 0, all.length);
   return (
     <InheritedProvider value={inherited}>
@@ -100,7 +97,7 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
         <TextInput
           ref={filterInput}
           type="search"
-          value={filter}
+          value={view.filter}
           onChange={(event) => change({ filter: event.target.value })}
           placeholder="Filter keys"
           aria-label="Filter keys"
@@ -131,6 +128,7 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
       {missing ? null : (
         <ReadNotices className="px-4 py-3" state={state} queryKey={entriesQuery(reader, namespace).queryKey} data={list.data} />
       )}
+      <InheritedFailure isRedundant={state.failure !== null} />
       {list.data !== undefined ? (
         <Entries
           namespace={namespace}
@@ -159,8 +157,8 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
   );
 }
 
-function withInherited(namespace: string, own: readonly ListedEntry[], inherited: Inherited): readonly ListedEntry[] {
-  if (inherited.size === 0) return own;
+function withInherited(namespace: string, own: readonly ListedEntry[], inherited: Inherited['entries'] | null): readonly ListedEntry[] {
+  if (inherited === null || inherited.size === 0) return own;
   const offered = Array.from(inherited.values(), (entry): ListedEntry => ({ ...listed(entry), namespace, inherited: true }));
   return inKeyOrder(new Map([...offered, ...own].map((entry) => [entry.key, entry])).values());
 }

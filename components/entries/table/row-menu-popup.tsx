@@ -47,7 +47,7 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
   const marks = useMarks(row);
   const single = cells.find(({ namespace }) => namespace === path);
   const writable = cells.filter(({ namespace, stored }) => stored !== null && may('editor', namespace));
-  const inherited = useInherited();
+  const inherited = useInherited().entries;
   const overriding = writable.filter((cell) => inherited.has(editId(cell)));
   const plain = writable.filter((cell) => !overriding.includes(cell));
   const link = single === undefined ? `${paths.service(path)}?filter=${encodeURIComponent(key)}` : paths.entry(path, key);

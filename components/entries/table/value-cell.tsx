@@ -5,7 +5,7 @@ import { useRouter } from 'next/navigation';
 import { Suspense, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
 import type { Entry, EntryType } from '../../../lib/contract/model.ts';
-import { isSecretKey } from '../../../lib/contract/secrets.ts';
+import { isInheritedSecret } from '../../../lib/contract/secrets.ts';
 import { previewOf } from '../../../lib/contract/preview.ts';
 import type { Edit, StoredContent } from '../../../lib/changes/edit.ts';
 import { editId } from '../../../lib/changes/edit.ts';
@@ -61,21 +61,22 @@ export interface ValueCellProps {
 
 /** A value on one line that is edited in place. Secrets are shown on request. */
 export function ValueCell({ cell: given, name, tabIndex, editing }: ValueCellProps): ReactElement {
-  const inherited = useInherited().get(editId(given));
+  const { entries, unknown } = useInherited();
+  const inherited = entries.get(editId(given));
   const cell = given.stored === null && inherited !== undefined ? { ...given, type: inherited.type } : given;
   const place = useRef<HTMLSpanElement>(null);
   const [typing, setTyping] = useState(false);
   const unsaved = editing?.pending.get(editId(cell))?.after?.value;
   const value = unsaved ?? cell.stored?.value;
-  const masks = [useMasks(cell.namespace), useMasks(inherited?.namespace ?? cell.namespace)];
-  const secret = masks.some((one) => isSecretKey(one, cell.key, value ?? inherited?.value));
+  const secret = isInheritedSecret(useMasks(cell.namespace), { ...inherited, key: cell.key, value: value ?? inherited?.value });
   const leave = (refocus: boolean): void => {
     if (!refocus) return setTyping(false);
     flushSync(() => setTyping(false));
     place.current?.querySelector('button')?.focus();
   };
+  if (value === undefined && unknown.includes(cell.namespace)) return <Badge className="border-dashed">Unknown</Badge>;
   if (inherited !== undefined && value === undefined)
-    return <InheritedCell {...{ cell, name, tabIndex, editing, inherited }} onType={() => setTyping(!secret)} />;
+    return <InheritedCell {...{ cell, name, tabIndex, editing, inherited }} isSecret={secret} onType={() => setTyping(true)} />;
   if (cell.stored?.restricted === true && unsaved === undefined)
     return (
       <Link href={paths.entry(cell.namespace, cell.key)} tabIndex={tabIndex} className="relative z-1 flex h-7 flex-1 items-center">
@@ -110,24 +111,24 @@ export function ValueCell({ cell: given, name, tabIndex, editing }: ValueCellPro
   );
 }
 
-/** Overriding starts from the inherited value. */
+/** Overriding starts from the inherited value, unless that would copy a secret. */
 function InheritedCell({
   cell,
   editing,
   inherited,
   onType,
   ...named
-}: ValueCellProps & { readonly inherited: Entry; readonly onType: () => void }): ReactElement {
+}: ValueCellProps & { readonly inherited: Entry; readonly isSecret: boolean; readonly onType: () => void }): ReactElement {
   const router = useRouter();
   const { type, value = '', restricted } = inherited;
   const override = (): void => {
-    if (restricted === true) return router.push(paths.newEntry(cell.namespace, cell.key));
+    if (restricted === true || named.isSecret) return router.push(paths.newEntry(cell.namespace, cell.key));
     editing?.onChange(cell, value);
     if ((type === 'text' || type === 'number') && value === previewOf(value)) onType();
   };
   return (
     <Suspense>
-      <InheritedValue {...named} consumer={cell.namespace} entry={inherited} onOverride={editing && override}>
+      <InheritedValue {...named} entry={inherited} onOverride={editing && override}>
         <PlainValue value={previewOf(value)} type={type} />
       </InheritedValue>
     </Suspense>

@@ -1,5 +1,7 @@
 /** A reader of a consumer gets the current values of its sources, and nothing else. */
 import { beforeEach, expect, test } from 'vitest';
+import { reachLines } from '../../cli/inherited.ts';
+import { readPolicies } from '../../cli/read-policies.ts';
 import { EventReader } from '../../http/testing/sse.ts';
 import { ask, routesWith } from './testing/acceptance.ts';
 import { linksFixture } from './testing/links-fixture.ts';
@@ -33,6 +35,28 @@ test('gets current values on two routes, the past on none, and nothing after unl
   expect(await routesWith(caller(), NOW)).toEqual([]);
   expect(await ask(caller(), '/api/v1/namespaces/shop/inherited?from=shared')).toMatch(/^403 .*not-linked/);
   expect(await ask(caller(), '/api/v1/watch?namespace=shared&subtree=false&via=shop', { accept: 'text/event-stream' })).toMatch(/^403/);
+});
+
+test('learns which values the source masks, although its policy is hidden', async () => {
+  const { config, policies } = client();
+  await config.put('shared', 'pin', { value: 'Pin-Marker' });
+  await config.put('shared', 'url', { value: 'https://example.com/Pin-Marker' });
+  const minVersion = (await policies.put('shared', { sharedWith: ['shop'], secret: ['pin'] })).meta.token ?? '';
+  const reader = client(viewer);
+  const policyOf = await readPolicies(reader, { minVersion });
+  const changes = ['broker', 'pin', 'url'].map((key) => ({ op: 'delete', key }));
+  expect([policyOf('shared'), ...(await reachLines(reader, policyOf, { namespace: 'shop', changes }, {}))]).toEqual([
+    undefined,
+    `broker then inherits from shared: "${NOW}"`,
+    'pin then inherits from shared',
+    'url then inherits from shared',
+  ]);
+});
+
+test('a key outside the prefix is not listed', async () => {
+  const { inheritance } = client(viewer);
+  const lists = await Promise.all(['bro', 'x'].map(async (prefix) => inheritance.list('shop', { key: 'broker', prefix })));
+  expect(lists.map(({ data }) => data.items.length)).toEqual([1, 0]);
 });
 
 test('a stream replays current values only', async () => {

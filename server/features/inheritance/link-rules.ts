@@ -2,7 +2,7 @@
 import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
 import { CONSUMERS_MAX } from '../../../lib/contract/inheritance.ts';
 import { type PolicyContent, type PolicyOf, reviewInForce } from '../../../lib/contract/policy.ts';
-import { counted } from '../../../lib/contract/reach-text.ts';
+import { countOf } from '../../../lib/kernel/count-of.ts';
 import { pacingInForce, planMs, rolloutInForce } from '../../../lib/contract/rollouts.ts';
 import { covers } from '../../../lib/contract/scope.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
@@ -29,7 +29,7 @@ export function policiesAfter({ rules }: Rules, { path, after }: LinkEdit): Poli
 function named({ principal }: Call, consumers: readonly string[]): string {
   const names = consumers.filter((one) => mayIn(principal.grants, 'read', one));
   const hidden = consumers.length - names.length;
-  return joinTruncated([...(hidden === 0 ? [] : [`${counted(hidden, 'namespace')} that you cannot read`]), ...names], NAMED_MAX);
+  return joinTruncated([...(hidden === 0 ? [] : [`${countOf(hidden, 'namespace')} that you cannot read`]), ...names], NAMED_MAX);
 }
 
 /** @throws ServiceError `link-conflict` if the namespace is a source or a consumer. A deletion would change resolved values unchecked. */
@@ -59,12 +59,12 @@ function demands(namespace: string, policyOf: PolicyOf, keys: readonly string[])
   const isRequired = requiredBy !== null;
   const instances = isRequired ? (plan.minInstances ?? 1) : 0;
   return [
-    [approvals, counted(approvals, 'approval')],
+    [approvals, countOf(approvals, 'approval')],
     [Number(isRequired), 'a rollout'],
     [Number(isRequired && plan.requireHealthCheck === true), 'health checks in rollouts'],
-    [instances, `${counted(instances, 'instance')} in rollouts`],
+    [instances, `${countOf(instances, 'instance')} in rollouts`],
     [isRequired ? planMs(plan.bake) : 0, `a bake time of ${plan.bake}`],
-    [isRequired ? plan.stages.length : 0, counted(plan.stages.length, 'stage')],
+    [isRequired ? plan.stages.length : 0, countOf(plan.stages.length, 'stage')],
     [isRequired ? 100 - (plan.stages[0] ?? 100) : 0, `a first stage of at most ${plan.stages[0]}%`],
     [Number(isRequired && plan.healthUrl !== undefined), 'a health URL in rollouts'],
     [Number(pacingInForce(namespace, policyOf, keys) !== null), 'paced writes'],

@@ -1,7 +1,7 @@
 /** Checks a change of the sources of a namespace against the values that exist, and finds what it alters. */
 import { resolveLayers } from '../../../lib/contract/inheritance.ts';
 import { type PolicyContent, reviewInForce, schemasOfKey } from '../../../lib/contract/policy.ts';
-import { counted } from '../../../lib/contract/reach-text.ts';
+import { countOf } from '../../../lib/kernel/count-of.ts';
 import { requiredBy } from '../../../lib/contract/required.ts';
 import { isRestricted } from '../../../lib/contract/restricted.ts';
 import { rolloutInForce } from '../../../lib/contract/rollouts.ts';
@@ -97,7 +97,7 @@ export async function relink(services: RolloutServices, caller: Call, edit: Edit
     const restricted = layer.rows().filter((row) => row.restricted === true).length;
     if (isNew && restricted > 0)
       warnings.push(
-        `${layer.namespace} has ${counted(restricted, 'restricted key')}: subscribers need the reveal permission, or have to skip them`,
+        `${layer.namespace} has ${countOf(restricted, 'restricted key')}: subscribers need the reveal permission, or have to skip them`,
       );
   }
   if (was.join() === is.join()) return { warnings };

@@ -25,6 +25,7 @@ export async function requireTestedResets(
         reads.read(source, { type: 'history', namespace: source, key, beforeRevision: null, rowsMax: 1 }, call),
       ),
     );
+    // Both times are from the hybrid logical clock, which nodes exchange, so they are comparable across groups.
     const changed = latest.flatMap(({ data }) => data.rows).find(({ timeMs }) => timeMs >= startedMs);
     if (changed === undefined) continue;
     throw new ServiceError(

@@ -1,8 +1,9 @@
 /** Routes of inherited values. */
-import { type Resolution, inKeyOrder, resolveLayers } from '../../../lib/contract/inheritance.ts';
-import { type Entry, InheritedList } from '../../../lib/contract/schemas/entries.ts';
+import { inKeyOrder, resolveLayers } from '../../../lib/contract/inheritance.ts';
+import { type InheritedEntry, InheritedList } from '../../../lib/contract/schemas/entries.ts';
 import { Reach, ReachRequest } from '../../../lib/contract/schemas/inheritance.ts';
 import { InheritedQuery } from '../../../lib/contract/schemas/queries.ts';
+import { isMarked } from '../../../lib/contract/secrets.ts';
 import { readAnswer } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
@@ -26,7 +27,11 @@ async function listInherited(services: Services, call: Call, consumer: string, q
     for (const source of from === null ? sources.toReversed() : [from])
       layers.unshift(await readSource(services, call, { consumer, source }, filter));
     const entries = layers.map(({ group, data }) => data.rows().map((row) => toEntry(group, row)));
-    const items: Resolution<Entry>[] = [...inKeyOrder(resolveLayers(entries).values())];
+    const resolved = inKeyOrder(resolveLayers(entries).values()).filter((entry) => entry.key.startsWith(query.prefix));
+    // Views read with `from`. They mask nothing, and their entries have to equal those of streams.
+    const items = resolved.map((entry): InheritedEntry =>
+      from === null && isMarked(services.rules.inForce(entry.namespace), entry.key) === true ? { ...entry, secret: true } : entry,
+    );
     const latest = [...new Map(layers.toReversed().map((layer) => [layer.group, layer])).values()];
     const facts = latest.length === 0 ? await services.reads.ofCluster({ type: 'guard' }, call) : factsOf(latest);
     return {

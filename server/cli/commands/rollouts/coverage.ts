@@ -1,5 +1,6 @@
 /** Tells before and after a rollout which readers it protects. */
-import { countOf, gapLines, serviceLines } from '../../../../lib/changes/rollout-text.ts';
+import { gapLines, serviceLines } from '../../../../lib/changes/rollout-text.ts';
+import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { RolloutPreview } from '../../../../lib/contract/schemas/rollouts.ts';
 import type { Connection } from '../../connect.ts';

@@ -1,5 +1,5 @@
 /** Shows the progress of a rollout: lines for stages, failing checks and departures and, on a terminal, a status line. */
-import { countOf } from '../../../../lib/changes/rollout-text.ts';
+import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { failureText, unavailableLimit } from '../../../../lib/contract/instances.ts';
 import { isActive } from '../../../../lib/contract/rollouts.ts';
 import type { Rollout } from '../../../../lib/contract/schemas/rollouts.ts';

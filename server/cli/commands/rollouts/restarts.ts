@@ -1,6 +1,6 @@
 /** Shows instances that do not run the current values, and releases those that are held back. */
 import { CONDITION_LABELS, LOCKED_OUT_LABEL, conditionLine } from '../../../../lib/changes/restart-text.ts';
-import { countOf } from '../../../../lib/changes/rollout-text.ts';
+import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { failureText } from '../../../../lib/contract/instances.ts';
 import { CONDITIONS } from '../../../../lib/contract/restarts.ts';

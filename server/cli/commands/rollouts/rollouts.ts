@@ -1,5 +1,6 @@
 /** The `rollout` commands. */
-import { countOf, serviceProgress } from '../../../../lib/changes/rollout-text.ts';
+import { serviceProgress } from '../../../../lib/changes/rollout-text.ts';
+import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import { failureText } from '../../../../lib/contract/instances.ts';
