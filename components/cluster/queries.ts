@@ -1,6 +1,7 @@
 import { queryOptions } from '@tanstack/react-query';
 import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
 import type { ReplicaJournal } from '../../lib/contract/schemas/journal.ts';
+import { failuresOf } from '../shell/queries/retry.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { Reader } from '../shell/queries/reader.ts';
 
@@ -44,10 +45,9 @@ const EVENTS_PER_ACTION = 20;
 export function clusterAuditQuery(reader: Reader) {
   return queryOptions({
     queryKey: keys.clusterAudit(),
-    queryFn: async ({ signal }): Promise<readonly AuditEvent[]> => {
-      const pages = await Promise.all(
-        ACTIONS.map((action) => reader.client.audit({ ...reader.options(0), action, limit: EVENTS_PER_ACTION, signal }).page()),
-      );
+    queryFn: async ({ client, queryKey, signal }): Promise<readonly AuditEvent[]> => {
+      const options = { ...reader.options(failuresOf(client, queryKey)), limit: EVENTS_PER_ACTION, signal };
+      const pages = await Promise.all(ACTIONS.map((action) => reader.client.audit({ ...options, action }).page()));
       return pages.flatMap(({ data }) => data.items);
     },
   });

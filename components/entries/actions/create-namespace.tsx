@@ -40,7 +40,7 @@ export function CreateNamespace({ parent, noun = 'namespace', onClose, onCreated
 
   async function exists(namespace: string): Promise<boolean> {
     try {
-      await reader.client.namespaces.get(namespace, reader.options(1));
+      await reader.client.namespaces.get(namespace, reader.options(null));
       return true;
     } catch (error) {
       if (error instanceof ConfmanError && error.status === 404) return false;

@@ -60,7 +60,7 @@ export function useExport(
   const { reader } = useConsole();
   const mutation = useMutation({
     mutationFn: async (format: TransferFormat) => {
-      const all = await reader.client.config.list(namespace, { ...reader.options(1), values: true, limit: 1000 }).all();
+      const all = await reader.client.config.list(namespace, { ...reader.options(null), values: true, limit: 1000 }).all();
       const chosen = await Promise.all(
         all
           .filter(({ key }) => only?.has(key) ?? true)

@@ -26,7 +26,7 @@ export function useOrigins(namespace: string, events: readonly AuditEvent[]): (v
     queryKey: ['published-requests', namespace, newest],
     enabled: seesRequests && newest !== undefined,
     queryFn: async ({ signal }) =>
-      (await reader.client.changeRequests.list({ ...reader.options(0), namespace, state: 'published', limit: REQUESTS_MAX, signal }).page())
+      (await reader.client.changeRequests.list({ ...reader.options(1), namespace, state: 'published', limit: REQUESTS_MAX, signal }).page())
         .data.items,
   });
   return (version) => {

@@ -10,9 +10,9 @@ export interface Reader {
   /**
    * Returns the options of one read.
    *
-   * @param failures how often this read has failed already
+   * @param failures how often this read has failed already; null if it is not retried
    */
-  readonly options: (failures: number) => ReadOptions;
+  readonly options: (failures: number | null) => ReadOptions;
 }
 
 /** Options of a read that a write is based on. */

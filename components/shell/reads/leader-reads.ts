@@ -1,9 +1,6 @@
 /** Reading from the leader while a node is behind. A cookie names that node, so that all tabs and the server's render do the same. */
 import type { Fetch } from '../../../lib/client/fetch.ts';
-
-/** Time after which a node forwards a read. A linearizable read needs more, in case this node has become the leader. */
-const WAIT_MS = 10;
-const QUORUM_WAIT_MS = 300;
+import { briefWait } from './shared-wait.ts';
 
 export function leaderCookieName(clusterId: string): string {
   return `confman_behind_${clusterId}`;
@@ -15,7 +12,6 @@ export function forwardingReads(send: Fetch, isOn: () => boolean): Fetch {
     const { headers } = init;
     const isChosen = 'x-confman-node' in headers || 'x-confman-max-wait' in headers;
     if (init.method !== 'GET' || headers['accept'] !== 'application/json' || isChosen || !isOn()) return send(url, init);
-    const waitMs = headers['x-confman-consistency'] === 'linearizable' ? QUORUM_WAIT_MS : WAIT_MS;
-    return send(url, { ...init, headers: { ...headers, 'x-confman-on-timeout': 'forward', 'x-confman-max-wait': `${waitMs}ms` } });
+    return send(url, { ...init, headers: { ...headers, 'x-confman-on-timeout': 'forward', 'x-confman-max-wait': briefWait(headers) } });
   };
 }

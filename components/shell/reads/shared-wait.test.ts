@@ -32,12 +32,16 @@ test.each([
   expect(sent.at(-1)).toBe('d 1500ms');
 });
 
-test.each([{ 'x-confman-max-wait': '300ms' }, { 'x-confman-on-timeout': 'forward' }, { 'x-confman-consistency': 'linearizable' }])(
-  'a read with %o waits for no other',
-  (headers) => {
-    const { sent, read } = lagging();
-    void read('a');
-    void read('b', headers);
-    expect(sent).toHaveLength(2);
-  },
-);
+test('a linearizable read follows with time to ask a quorum', async () => {
+  const { sent, read, end } = lagging();
+  for (const url of ['a', 'b']) void read(url, { 'x-confman-consistency': 'linearizable' });
+  end('a', 503);
+  await expect.poll(() => sent).toEqual(['a 1500ms', 'b 300ms']);
+});
+
+test.each([{ 'x-confman-max-wait': '300ms' }, { 'x-confman-on-timeout': 'forward' }])('a read with %o waits for no other', (headers) => {
+  const { sent, read } = lagging();
+  void read('a');
+  void read('b', headers);
+  expect(sent).toHaveLength(2);
+});
