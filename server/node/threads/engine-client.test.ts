@@ -84,6 +84,12 @@ test.each(['removed', 'joining'] as const)('a scan that loses its file to a repl
   await expect(client.scan('default', { type: 'guard' })).rejects.toMatchObject({ name: 'ReplicaUnavailableError', condition });
 });
 
+test('a scan after the stop is retryable', async () => {
+  const client = await serving(new SharedStatus());
+  client.close();
+  await expect(client.scan('default', { type: 'guard' })).rejects.toMatchObject({ condition: 'stopping' });
+});
+
 test('a command above the level of its group is refused as not ready', async () => {
   const client = await serving(new SharedStatus());
   const command = { actor: { keyId: '', name: '' }, requestId: '', idempotency: null, body: { type: 'finish-purge', id: 1 } } as const;

@@ -284,6 +284,7 @@ export class EngineClient implements Engine {
   // ------------------------------------------------------------------------------------------------------- reads
 
   #readable(group: string): StateReader {
+    if (this.#stopped) throw new ReplicaUnavailableError('stopping');
     const open = this.#groups.get(group);
     if (open === undefined) throw new ReplicaUnavailableError('joining');
     const condition = conditionOf(open, this.#sharedStatus.condition(open.opened.slot));
