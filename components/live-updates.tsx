@@ -8,6 +8,7 @@ import type { AuditEvent } from '../lib/contract/model.ts';
 import type { WatchEvent } from '../lib/contract/schemas/audit.ts';
 import type { MovesEvent, Registry } from '../lib/contract/schemas/shards.ts';
 import { refreshWhole } from './entries/queries/compare.ts';
+import { policiesQuery } from './policies/queries.ts';
 import { keys } from './shell/queries/keys.ts';
 import { invalidateMatrices } from './entries/queries/matrix.ts';
 import { useConsole } from './shell/console-provider.tsx';
@@ -61,6 +62,9 @@ export function LiveUpdates(): null {
   function invalidateChanged(changes: WatchEvent['changes']): void {
     const namespaces = new Set(changes.map(({ namespace }) => namespace));
     void queries.invalidateQueries({ queryKey: keys.latest() });
+    for (const { path, policy } of queries.getQueryData(policiesQuery(reader).queryKey)?.data.items ?? [])
+      if (policy?.inherits?.some((source) => namespaces.has(source)) === true)
+        void queries.invalidateQueries({ queryKey: [...keys.inherited(), path] });
     for (const namespace of namespaces) {
       const here = changes.filter((change) => change.namespace === namespace);
       const changed = here.some(({ key }) => key === null) ? null : here.flatMap(({ key }) => (key === null ? [] : [key]));
