@@ -67,7 +67,10 @@ type Changes = readonly { readonly key: string; readonly op?: string; readonly a
 
 function Overrides({ namespace, changes }: { readonly namespace: string; readonly changes: Changes }): ReactElement | null {
   const { entries } = useInheritedIn([namespace]);
-  const masks = masksAmong(useEnvironment(namespace), [...entries.values()]);
+  const masks = masksAmong(
+    useEnvironment(namespace),
+    Array.from(entries.values(), ({ key, value }) => ({ key, value })),
+  );
   const texts = changes.flatMap(({ key, op, after }) => {
     const entry = entries.get(editId({ namespace, key }));
     return entry === undefined ? [] : overrideText(entry, op === 'delete' || after === null, masks);

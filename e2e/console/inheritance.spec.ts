@@ -1,5 +1,6 @@
 import { paths } from '../../components/shell/paths.ts';
 import { createClient } from '../../lib/client/create-client.ts';
+import { problemOf } from '../../server/http/problem-body.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { SettingsPage } from '../pages/settings-page.ts';
 import { expect, test } from '../support/fixtures.ts';
@@ -105,42 +106,63 @@ test('renames a consumer with its link, but no source', async ({ as, api, namesp
 });
 
 test('masks what only the source marks as secret, and does not copy it into an override', async ({ as, api, namespace }) => {
-  const [shared, consumer] = [`${namespace}/shared`, `${namespace}/shop`];
-  await api.fill(shared, { pin: 'Pin-Marker' });
+  const [shared, consumer] = [`${namespace}/shared`, `${namespace}/shop/prod`];
+  await api.fill(shared, { pin: 'Pin-Marker', url: 'https://example.com/Pin-Marker' });
   await api.fill(consumer, { port: 80 });
   await api.client.policies.put(shared, { sharedWith: [consumer], secret: ['pin'] });
   await api.client.policies.put(consumer, { inherits: [shared] });
-  const page = await as('editor', { at: paths.namespace(consumer) });
-  const row = page.getByRole('row', { name: /pin/ });
-  await expect(row.getByRole('button', { name: 'Show the value of pin' })).toBeVisible();
-  await row.getByRole('button', { name: 'Override pin' }).click();
-  await page.getByRole('textbox', { name: /^Value/ }).fill('Own-Marker');
-  await page.keyboard.press('Control+s');
-  const { dialog } = new ServicePage(page);
-  await expect(dialog).toContainText(`pin overrides the value of ${shared}`);
+  const page = await as('editor');
+  for (const path of [paths.service(`${namespace}/shop`), paths.namespace(consumer)]) {
+    await page.goto(path);
+    await expect(page.getByRole('button', { name: /^Show the value of/ })).toHaveCount(2);
+    await expect(page.getByRole('table')).not.toContainText('Marker');
+  }
+  await page.getByRole('button', { name: 'Override pin' }).click();
+  const { dialog, review, save } = new ServicePage(page);
+  await expect(page.getByLabel('New value of pin')).toHaveValue('');
+  await page.keyboard.type('own');
+  await page.keyboard.press('Enter');
+  await review.click();
+  await expect(dialog).toContainText(`pin overrides a secret of ${shared}, but is not marked as secret here`);
+  await expect(dialog).not.toContainText('Marker');
+  await save.click();
+  await expect(dialog).toBeHidden();
+
+  await api.client.config.put(consumer, 'pin', { value: 'Pin-Marker' });
+  await page
+    .getByRole('row', { name: /pin/ })
+    .getByRole('button', { name: /^Actions/ })
+    .click();
+  await page.getByRole('menuitem', { name: 'Reset to inherited' }).click();
+  await expect(dialog).toContainText('pin then inherits');
   await expect(dialog).not.toContainText('Marker');
 });
 
 test.describe('while the inherited values cannot be read', () => {
   test.use({ tolerated: /status of 500/ });
 
-  test('says so, and calls no key missing', async ({ as, api, namespace }) => {
-    const [shared, dev, prod] = [`${namespace}/shared`, `${namespace}/shop/dev`, `${namespace}/shop/prod`];
-    for (const one of [shared, dev]) await api.fill(one, { broker: BROKER });
-    await api.fill(prod, { port: 80 });
-    await api.client.policies.put(shared, { sharedWith: [prod] });
-    await api.client.policies.put(prod, { inherits: [shared] });
-    const page = await as('editor');
-    await page.route(/\/inherited/, async (route) => route.fulfill({ status: 500, body: '' }));
-    const [notice, row] = [page.getByRole('region', { name: `Inherited values of ${prod}` }), page.getByRole('row', { name: /broker/ })];
-    await page.goto(paths.namespace(prod));
-    await expect(notice).toContainText('Try again');
-    await page.goto(paths.service(`${namespace}/shop`));
-    await expect(notice).toContainText('Try again');
-    await expect(row).toContainText('Unknown');
-    await expect(row).not.toContainText('Missing');
-    await page.unroute(/\/inherited/);
-    await expect(row).toContainText(`Inherited from${shared}`);
-    await expect(notice).toHaveCount(0);
-  });
+  const BEHIND = problemOf('version-not-reached', 'the node lags', 'request');
+  for (const [cause, response, action] of [
+    ['a failure', { status: 500, body: '' }, 'Try again'],
+    ['a lagging group', { status: 503, contentType: 'application/problem+json', json: BEHIND }, 'Read from the leader'],
+  ] as const)
+    test(`reports ${cause}, and calls no key missing`, async ({ as, api, namespace }) => {
+      const [shared, dev, prod] = [`${namespace}/shared`, `${namespace}/shop/dev`, `${namespace}/shop/prod`];
+      for (const one of [shared, dev]) await api.fill(one, { broker: BROKER });
+      await api.fill(prod, { port: 80 });
+      await api.client.policies.put(shared, { sharedWith: [prod] });
+      await api.client.policies.put(prod, { inherits: [shared] });
+      const page = await as('editor');
+      await page.route(/\/inherited/, async (route) => route.fulfill(response));
+      const [notice, row] = [page.getByRole('region', { name: `Inherited values of ${prod}` }), page.getByRole('row', { name: /broker/ })];
+      await page.goto(paths.namespace(prod));
+      await expect(notice).toContainText(action);
+      await page.goto(paths.service(`${namespace}/shop`));
+      await expect(notice).toContainText(action);
+      await expect(row).toContainText('Unknown');
+      await expect(row).not.toContainText('Missing');
+      await page.unroute(/\/inherited/);
+      await expect(row).toContainText(`Inherited from${shared}`);
+      await expect(notice).toHaveCount(0);
+    });
 });

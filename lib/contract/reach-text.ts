@@ -3,7 +3,7 @@ import { countOf } from '../kernel/count-of.ts';
 import { previewOf } from './preview.ts';
 import type { InheritedEntry } from './schemas/entries.ts';
 import type { Reach } from './schemas/inheritance.ts';
-import { type Masks, isInheritedSecret } from './secrets.ts';
+import { type Masks, isSecretKey } from './secrets.ts';
 
 /** One sentence; null if nobody inherits from the namespace. */
 export function reachText({ consumers, hidden, missing }: Reach): string | null {
@@ -22,9 +22,15 @@ export function reachText({ consumers, hidden, missing }: Reach): string | null 
   ].join('');
 }
 
-/** Says what a change of an own entry means for a key that a source has too. @param masks those of the consumer */
-export function overrideText(entry: InheritedEntry, isDeleted: boolean, masks: Masks): string {
-  const { key, namespace, value } = entry;
+/**
+ * Says what a change of an own entry means for a key that a source has too.
+ *
+ * @param entry from `withSourceSecrecy`
+ * @param masks those of the consumer
+ */
+export function overrideText({ key, namespace, value, secret }: InheritedEntry, isDeleted: boolean, masks: Masks): string {
+  const isSecretHere = isSecretKey(masks, key, value);
+  if (!isDeleted && secret === true && !isSecretHere) return `${key} overrides a secret of ${namespace}, but is not marked as secret here`;
   if (!isDeleted) return `${key} overrides the value of ${namespace}`;
-  return `${key} then inherits from ${namespace}${value === undefined || isInheritedSecret(masks, entry) ? '' : `: ${JSON.stringify(previewOf(value))}`}`;
+  return `${key} then inherits from ${namespace}${value === undefined || secret === true || isSecretHere ? '' : `: ${JSON.stringify(previewOf(value))}`}`;
 }

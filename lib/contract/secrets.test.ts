@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { type PolicyContent, policyInForce } from './policy.ts';
 import { isSecretKey, masksAmong, secrecyOf } from './secrets.ts';
 
 const NONE = { secret: [] };
@@ -43,19 +42,4 @@ test('masks a value that contains the secret of another key, but none that share
   const values = ['app/hunter2', 'A7-B8-C9!', 'hunter', 'postgres://db', '360000', 'https://id/logout'];
   expect(values.filter((value) => isSecretKey(masks, 'other', value))).toEqual(values.slice(0, 2));
   expect(isSecretKey({ ...masks, secret: [{ value: '!other', from: '' }] }, 'other', 'hunter2')).toBe(false);
-});
-
-test.each([
-  ['pin', 'whole'],
-  ['vault', 'whole'],
-  ['exempt', 'none'],
-  ['TOKEN_TTL', 'whole'],
-  ['port', 'none'],
-])('in a consumer, %s is masked: %s', (key, secrecy) => {
-  const policies: Record<string, PolicyContent> = {
-    shared: { secret: ['pin', 'exempt', '!TOKEN_TTL'], restricted: ['vault'] },
-    shop: { inherits: ['shared/prod'], secret: ['!exempt'] },
-  };
-  const policy = policyInForce('shop', (path) => policies[path]);
-  expect(secrecyOf(policy, key, 'v')).toBe(secrecy);
 });

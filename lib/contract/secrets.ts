@@ -42,7 +42,8 @@ type Values = readonly (string | null | undefined)[];
 interface Maskable {
   readonly key: string;
   readonly value?: Values[number];
-  readonly secret?: true | undefined;
+  /** For an inherited entry: what `isMarked` says in its source. */
+  readonly secret?: boolean | undefined;
 }
 
 /** Whether enough of a value is no words, as in hexadecimal and Base64 text. */
@@ -65,18 +66,11 @@ export function hasCredential(value: string): boolean {
 }
 
 /** What the nearest policy with a matching pattern says; null if no pattern matches. */
-function ownMark(policy: Masks, key: string): boolean | null {
+export function isMarked(policy: Masks, key: string): boolean | null {
   if (isRestrictedKey(policy, key)) return true;
   const patterns = patternsOfKey(policy, 'secret', key);
   const [nearest] = patterns;
   return nearest === undefined ? null : !patterns.some(({ from, value }) => from === nearest.from && value.startsWith('!'));
-}
-
-/** As `ownMark`. Without a matching pattern, a key is also marked if a source of its namespace marks it. */
-export function isMarked(policy: Masks, key: string): boolean | null {
-  const { origin } = policy;
-  const isMarkedIn = (namespace: string): boolean => ownMark({ origin: origin && { ...origin, namespace } }, key) === true;
-  return ownMark(policy, key) ?? (origin?.policyOf(origin.namespace)?.inherits?.some(isMarkedIn) === true ? true : null);
 }
 
 /** How much of the values of a key is masked. Patterns add to the detection, and only `!` removes from it. */
@@ -97,9 +91,10 @@ export function masksAmong(policy: Patterns, entries: readonly Maskable[]): Mask
   return { ...policy, containsSecret: secretFinder(entries.flatMap((entry) => secretsOf(policy, entry))) };
 }
 
-/** Whether an inherited value is masked. The reader of a consumer may not see the policy of the source, so the server marks the entry. */
-export function isInheritedSecret(masks: Masks, { key, value, secret }: Maskable): boolean {
-  return secret === true || isSecretKey(masks, key, value);
+/** Sets `secret` of all inherited entries to whether their sources mask them. A reader of the consumer may not see those policies. */
+export function withSourceSecrecy<T extends Maskable>(entries: readonly T[]): readonly T[] {
+  const masks = masksAmong({}, entries);
+  return entries.map((entry) => ({ ...entry, secret: entry.secret ?? isSecretKey(masks, entry.key, entry.value) }));
 }
 
 /** Returns the keys of a file whose values expand a masked one, however short it is. Entries come after those that they expand. */

@@ -3,7 +3,7 @@ import type { ConfmanClient } from '../../lib/client/create-client.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import type { InheritedOptions } from '../../lib/client/resources/inheritance.ts';
 import type { ReadOptions } from '../../lib/client/types.ts';
-import { masksAmong } from '../../lib/contract/secrets.ts';
+import { masksAmong, withSourceSecrecy } from '../../lib/contract/secrets.ts';
 import { type PolicyOf, policyInForce } from '../../lib/contract/policy.ts';
 import { overrideText, reachText } from '../../lib/contract/reach-text.ts';
 import { countOf } from '../../lib/kernel/count-of.ts';
@@ -51,9 +51,11 @@ export async function reachLines(
 ): Promise<readonly string[]> {
   if (policyOf(namespace)?.inherits !== undefined) {
     const ops = new Map(changes.map(({ key, op }) => [key, op]));
-    const entries = await inheritedEntries(client, namespace, { ...read, restricted: 'omit' });
-    const masks = masksAmong(policyInForce(namespace, policyOf), entries);
-    return entries.filter(({ key }) => ops.has(key)).map((entry) => overrideText(entry, ops.get(entry.key) === 'delete', masks));
+    const offered = await inheritedEntries(client, namespace, { ...read, restricted: 'omit' });
+    const masks = masksAmong(policyInForce(namespace, policyOf), offered);
+    return withSourceSecrecy(offered)
+      .filter(({ key }) => ops.has(key))
+      .map((entry) => overrideText(entry, ops.get(entry.key) === 'delete', masks));
   }
   if (policyOf(namespace)?.sharedWith === undefined) return [];
   const { data } = await client.inheritance.reach(namespace, { ...read, keys: changes.map(({ key }) => key) });

@@ -29,7 +29,7 @@ import { RowMenu } from '../table/row-menu.tsx';
 import { useCellEditing } from '../table/use-cell-editing.tsx';
 import { VersionLine } from '../version-line.tsx';
 import type { EntryAction } from '../actions/action-dialog.tsx';
-import { InheritedFailure, InheritedProvider, useInheritedIn } from '../../inheritance/inherited.tsx';
+import { InheritedNotices, InheritedProvider, useInheritedIn } from '../../inheritance/inherited.tsx';
 import { usePolicies } from '../../policies/environment.tsx';
 
 /** Limit of the compare endpoint. */
@@ -118,7 +118,7 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
         </span>
       </div>
       <ReadNotices state={readState(query, null)} queryKey={options.queryKey} data={matrix} className="px-4 py-3" />
-      <InheritedFailure isRedundant={query.isError} />
+      <InheritedNotices table={readState(query, null)} />
       {matrix === undefined ? (
         <div className="flex-1 p-4">{query.isError ? null : <SkeletonLines lines={8} />}</div>
       ) : matrix.data.total > 0 ? (

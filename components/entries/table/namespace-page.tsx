@@ -38,7 +38,7 @@ import { SelectedEntries } from './selected-entries.tsx';
 import { useSelection } from './use-selection.ts';
 import { useTableView } from './use-table-view.ts';
 import { inKeyOrder } from '../../../lib/contract/inheritance.ts';
-import { type Inherited, InheritedFailure, InheritedProvider, useInheritedIn } from '../../inheritance/inherited.tsx';
+import { type Inherited, InheritedNotices, InheritedProvider, useInheritedIn } from '../../inheritance/inherited.tsx';
 import { usePolicies } from '../../policies/environment.tsx';
 import { lazyPart } from '../../ui/lazy-part.ts';
 
@@ -128,7 +128,7 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
       {missing ? null : (
         <ReadNotices className="px-4 py-3" state={state} queryKey={entriesQuery(reader, namespace).queryKey} data={list.data} />
       )}
-      <InheritedFailure isRedundant={state.failure !== null} />
+      <InheritedNotices table={state} />
       {list.data !== undefined ? (
         <Entries
           namespace={namespace}

@@ -60,8 +60,8 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
     openReview({ edits, title: deleteTitle([key]), lead: DELETE_LEAD, submit: deleteLabel(edits.length) });
   };
   const reset = async (cell: CellValue): Promise<void> => {
-    const { namespace: origin, value, type } = inherited.get(editId(cell)) ?? {};
-    const edits = await deletions([cell]);
+    const { namespace: origin, value, type, secret } = inherited.get(editId(cell)) ?? {};
+    const edits = (await deletions([cell])).map((edit) => ({ ...edit, secret }));
     const isSame = value !== undefined && edits.every(({ before }) => before?.value === value && before.type === type);
     const lead = `Deletes the own entry. The value of ${origin} then applies, which ${isSame ? 'is the same' : value === undefined ? 'is restricted' : 'is different'}.`;
     openReview({

@@ -4,8 +4,9 @@ import type { ReactElement } from 'react';
 import { useRouter } from 'next/navigation';
 import { Suspense, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
-import type { Entry, EntryType } from '../../../lib/contract/model.ts';
-import { isInheritedSecret } from '../../../lib/contract/secrets.ts';
+import type { EntryType } from '../../../lib/contract/model.ts';
+import type { InheritedEntry } from '../../../lib/contract/schemas/entries.ts';
+import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { previewOf } from '../../../lib/contract/preview.ts';
 import type { Edit, StoredContent } from '../../../lib/changes/edit.ts';
 import { editId } from '../../../lib/changes/edit.ts';
@@ -68,15 +69,17 @@ export function ValueCell({ cell: given, name, tabIndex, editing }: ValueCellPro
   const [typing, setTyping] = useState(false);
   const unsaved = editing?.pending.get(editId(cell))?.after?.value;
   const value = unsaved ?? cell.stored?.value;
-  const secret = isInheritedSecret(useMasks(cell.namespace), { ...inherited, key: cell.key, value: value ?? inherited?.value });
+  const secret = isSecretKey(useMasks(cell.namespace), cell.key, value ?? inherited?.value);
   const leave = (refocus: boolean): void => {
     if (!refocus) return setTyping(false);
     flushSync(() => setTyping(false));
     place.current?.querySelector('button')?.focus();
   };
-  if (value === undefined && unknown.includes(cell.namespace)) return <Badge className="border-dashed">Unknown</Badge>;
-  if (inherited !== undefined && value === undefined)
-    return <InheritedCell {...{ cell, name, tabIndex, editing, inherited }} isSecret={secret} onType={() => setTyping(true)} />;
+  if (value === undefined && !typing) {
+    if (unknown.includes(cell.namespace)) return <Badge className="border-dashed">Unknown</Badge>;
+    if (inherited !== undefined)
+      return <InheritedCell {...{ cell, name, tabIndex, editing, inherited }} isSecret={secret} onType={() => setTyping(true)} />;
+  }
   if (cell.stored?.restricted === true && unsaved === undefined)
     return (
       <Link href={paths.entry(cell.namespace, cell.key)} tabIndex={tabIndex} className="relative z-1 flex h-7 flex-1 items-center">
@@ -118,17 +121,20 @@ function InheritedCell({
   inherited,
   onType,
   ...named
-}: ValueCellProps & { readonly inherited: Entry; readonly isSecret: boolean; readonly onType: () => void }): ReactElement {
+}: ValueCellProps & { readonly inherited: InheritedEntry; readonly isSecret: boolean; readonly onType: () => void }): ReactElement {
   const router = useRouter();
   const { type, value = '', restricted } = inherited;
+  const isSecret = named.isSecret || inherited.secret === true;
   const override = (): void => {
-    if (restricted === true || named.isSecret) return router.push(paths.newEntry(cell.namespace, cell.key));
-    editing?.onChange(cell, value);
-    if ((type === 'text' || type === 'number') && value === previewOf(value)) onType();
+    if (restricted === true) return router.push(paths.newEntry(cell.namespace, cell.key));
+    const isOneLine = (type === 'text' || type === 'number') && value === previewOf(value);
+    if (!isSecret) editing?.onChange(cell, value);
+    if (isOneLine) onType();
+    else if (isSecret) editing?.onOpen(cell);
   };
   return (
     <Suspense>
-      <InheritedValue {...named} entry={inherited} onOverride={editing && override}>
+      <InheritedValue {...named} isSecret={isSecret} entry={inherited} onOverride={editing && override}>
         <PlainValue value={previewOf(value)} type={type} />
       </InheritedValue>
     </Suspense>

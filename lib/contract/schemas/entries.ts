@@ -72,12 +72,15 @@ export type EntryList = { readonly items: readonly Entry[]; readonly nextCursor:
 
 const Overrides = z.array(NamespaceName).optional().meta({ description: 'Sources that have the key too, the nearest first' });
 
-const Masked = z.literal(true).optional().meta({ description: 'The policy of the source masks the value. Not set with `from`' });
+const Masked = z
+  .boolean()
+  .optional()
+  .meta({ description: 'Whether a pattern of the source masks or exempts the key. Not set with `from`' });
 
 export const InheritedList = z
   .object({ items: z.array(Entry.extend({ overrides: Overrides, secret: Masked })), nextCursor: z.null() })
   .meta({ id: 'InheritedList' });
-export type InheritedEntry = model.Entry & { readonly overrides?: string[] | undefined; readonly secret?: true | undefined };
+export type InheritedEntry = model.Entry & { readonly overrides?: string[] | undefined; readonly secret?: boolean | undefined };
 export interface InheritedList {
   readonly items: InheritedEntry[];
   readonly nextCursor: null;

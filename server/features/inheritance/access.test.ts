@@ -41,12 +41,16 @@ test('learns which values the source masks, although its policy is hidden', asyn
   const { config, policies } = client();
   await config.put('shared', 'pin', { value: 'Pin-Marker' });
   await config.put('shared', 'url', { value: 'https://example.com/Pin-Marker' });
-  const minVersion = (await policies.put('shared', { sharedWith: ['shop'], secret: ['pin'] })).meta.token ?? '';
+  for (const key of ['API_TOKEN', 'TOKEN_TTL']) await config.put('shared', key, { value: '60' });
+  await policies.put('shop', { inherits: ['shared'], secret: ['!*TOKEN*'] });
+  const minVersion = (await policies.put('shared', { sharedWith: ['shop'], secret: ['pin', '!TOKEN_TTL'] })).meta.token ?? '';
   const reader = client(viewer);
   const policyOf = await readPolicies(reader, { minVersion });
-  const changes = ['broker', 'pin', 'url'].map((key) => ({ op: 'delete', key }));
+  const changes = ['API_TOKEN', 'TOKEN_TTL', 'broker', 'pin', 'url'].map((key) => ({ op: 'delete', key }));
   expect([policyOf('shared'), ...(await reachLines(reader, policyOf, { namespace: 'shop', changes }, {}))]).toEqual([
     undefined,
+    'API_TOKEN then inherits from shared',
+    'TOKEN_TTL then inherits from shared: "60"',
     `broker then inherits from shared: "${NOW}"`,
     'pin then inherits from shared',
     'url then inherits from shared',

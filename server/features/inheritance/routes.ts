@@ -30,7 +30,7 @@ async function listInherited(services: Services, call: Call, consumer: string, q
     const resolved = inKeyOrder(resolveLayers(entries).values()).filter((entry) => entry.key.startsWith(query.prefix));
     // Views read with `from`. They mask nothing, and their entries have to equal those of streams.
     const items = resolved.map((entry): InheritedEntry =>
-      from === null && isMarked(services.rules.inForce(entry.namespace), entry.key) === true ? { ...entry, secret: true } : entry,
+      from === null ? { ...entry, secret: isMarked(services.rules.inForce(entry.namespace), entry.key) ?? undefined } : entry,
     );
     const latest = [...new Map(layers.toReversed().map((layer) => [layer.group, layer])).values()];
     const facts = latest.length === 0 ? await services.reads.ofCluster({ type: 'guard' }, call) : factsOf(latest);
