@@ -132,7 +132,7 @@ test('Back asks before it discards a form, and keeps the open editor of a cell',
   await service.dialog.getByRole('button', { name: 'Cancel' }).click();
 
   await service.cell('limits in prod').click();
-  await service.dialog.locator('.cm-content').fill('[1]');
+  await service.replaceInDialog('[1]');
   await back();
   await expect(service.unsaved).toContainText('1 unsaved change');
   await expect(page).toHaveURL(paths.service(namespace));

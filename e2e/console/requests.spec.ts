@@ -201,7 +201,7 @@ test('a reviewer rolls out from the home page in three clicks, and later sees th
     await service.dialog.locator('.cm-content').press('Delete');
     await service.dialog.getByRole('button', { name: 'Close' }).click();
     await ana.button('Keep editing').click();
-    await service.dialog.locator('.cm-content').fill('10');
+    await service.replaceInDialog('10');
     await service.save.click();
     await expect(ben.main).toContainText(/Edited since your review of iteration 1[^]*0 → 10[^]*20 → 10/);
     await expect(ben.page.getByRole('list', { name: 'Instances' })).toHaveCount(0);

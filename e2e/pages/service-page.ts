@@ -35,4 +35,10 @@ export class ServicePage {
     await this.page.getByLabel(`New value of ${name}`).fill(value);
     await this.page.keyboard.press('Enter');
   }
+
+  /** Replaces the text of the dialog's editor. After `fill`, Chromium may try to keep the old text's style inline, which the CSP reports. */
+  async replaceInDialog(value: string): Promise<void> {
+    await this.dialog.locator('.cm-content').press('ControlOrMeta+a');
+    await this.dialog.page().keyboard.insertText(value);
+  }
 }
