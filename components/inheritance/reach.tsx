@@ -2,11 +2,9 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { Fragment, type ReactElement } from 'react';
-import { overrideText, reachText } from '../../lib/contract/reach-text.ts';
+import { overrideTexts, reachText } from '../../lib/contract/reach-text.ts';
 import { countOf } from '../../lib/kernel/count-of.ts';
 import type { Reach } from '../../lib/contract/schemas/inheritance.ts';
-import { editId } from '../../lib/changes/edit.ts';
-import { masksAmong } from '../../lib/contract/secrets.ts';
 import { covers } from '../../lib/contract/scope.ts';
 import { joinTruncated, truncateList } from '../../lib/kernel/truncate.ts';
 import { useEnvironment, usePolicies } from '../policies/environment.tsx';
@@ -67,14 +65,8 @@ type Changes = readonly { readonly key: string; readonly op?: string; readonly a
 
 function Overrides({ namespace, changes }: { readonly namespace: string; readonly changes: Changes }): ReactElement | null {
   const { entries } = useInheritedIn([namespace]);
-  const masks = masksAmong(
-    useEnvironment(namespace),
-    Array.from(entries.values(), ({ key, value }) => ({ key, value })),
-  );
-  const texts = changes.flatMap(({ key, op, after }) => {
-    const entry = entries.get(editId({ namespace, key }));
-    return entry === undefined ? [] : overrideText(entry, op === 'delete' || after === null, masks);
-  });
+  const deletes = new Map(changes.map(({ key, op, after }) => [key, op === 'delete' || after === null]));
+  const texts = overrideTexts(useEnvironment(namespace), [...entries.values()], deletes);
   return texts.length === 0 ? null : <Notice look="info" title={truncateList(texts, KEYS_NAMED_MAX).join('. ')} />;
 }
 

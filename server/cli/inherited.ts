@@ -3,9 +3,9 @@ import type { ConfmanClient } from '../../lib/client/create-client.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import type { InheritedOptions } from '../../lib/client/resources/inheritance.ts';
 import type { ReadOptions } from '../../lib/client/types.ts';
-import { masksAmong, withSourceSecrecy } from '../../lib/contract/secrets.ts';
+import { withSourceSecrecy } from '../../lib/contract/secrets.ts';
 import { type PolicyOf, policyInForce } from '../../lib/contract/policy.ts';
-import { overrideText, reachText } from '../../lib/contract/reach-text.ts';
+import { overrideTexts, reachText } from '../../lib/contract/reach-text.ts';
 import { countOf } from '../../lib/kernel/count-of.ts';
 import type { InheritedList } from '../../lib/contract/schemas/entries.ts';
 import { truncateList } from '../../lib/kernel/truncate.ts';
@@ -50,12 +50,8 @@ export async function reachLines(
   read: ReadOptions,
 ): Promise<readonly string[]> {
   if (policyOf(namespace)?.inherits !== undefined) {
-    const ops = new Map(changes.map(({ key, op }) => [key, op]));
-    const offered = await inheritedEntries(client, namespace, { ...read, restricted: 'omit' });
-    const masks = masksAmong(policyInForce(namespace, policyOf), offered);
-    return withSourceSecrecy(offered)
-      .filter(({ key }) => ops.has(key))
-      .map((entry) => overrideText(entry, ops.get(entry.key) === 'delete', masks));
+    const offered = withSourceSecrecy(await inheritedEntries(client, namespace, { ...read, restricted: 'omit' }));
+    return overrideTexts(policyInForce(namespace, policyOf), offered, new Map(changes.map(({ key, op }) => [key, op === 'delete'])));
   }
   if (policyOf(namespace)?.sharedWith === undefined) return [];
   const { data } = await client.inheritance.reach(namespace, { ...read, keys: changes.map(({ key }) => key) });

@@ -55,6 +55,9 @@ test('learns which values the source masks, although its policy is hidden', asyn
     'pin then inherits from shared',
     'url then inherits from shared',
   ]);
+  expect(await reachLines(reader, policyOf, { namespace: 'shop', changes: [{ op: 'put', key: 'pin' }] }, {})).toEqual([
+    'pin overrides a secret of shared, but is not marked as secret here',
+  ]);
 });
 
 test('a key outside the prefix is not listed', async () => {
