@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { cp, rename, rm } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
+import { COMMAND_LEVEL_MAX, INHERITANCE_LEVEL, REVIEW_LEVEL } from '../../lib/contract/command-levels.ts';
 import { expectAllWritten } from '../cluster/convergence.ts';
-import { buildOfCommit, hasCommit, nextLevelBuild, RELEASES } from '../cluster/builds.ts';
+import { buildOfCommit, hasCommit, nextLevelBuild, PRE_RELEASE, RELEASES } from '../cluster/builds.ts';
 import type { Build } from '../cluster/builds.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { Load } from '../cluster/load.ts';
@@ -14,13 +14,15 @@ import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';
 
 /** `CONFMAN_UPGRADE_FROM` names other commits to start from. */
-const FROM: readonly string[] = process.env['CONFMAN_UPGRADE_FROM']?.split(',') ?? RELEASES;
+const FROM: readonly string[] = process.env['CONFMAN_UPGRADE_FROM']?.split(',') ?? [PRE_RELEASE, ...Object.values(RELEASES)];
 const WRITERS = 4;
 const NEXT = COMMAND_LEVEL_MAX + 1;
 
 let cluster: RealCluster;
 let previous: Build;
 let next: Build;
+/** Highest command level of the release. */
+let level: number;
 
 beforeAll(async () => {
   next = await nextLevelBuild(COMMAND_LEVEL_MAX);
@@ -35,6 +37,30 @@ async function startFrom(commit: string): Promise<void> {
     node.start();
   }
   await cluster.ready();
+  const levels = execFileSync('git', ['grep', '-h', 'COMMAND_LEVEL_MAX = ', commit, '--', 'lib', 'server'], { encoding: 'utf8' });
+  level = Number(/= (\d+);/.exec(levels)?.[1]);
+  await until(`the cluster is at level ${level}`, async () => (await levelAt(await cluster.leader())) === level);
+}
+
+/** Stores something of each kind that the release has. @returns the paths that read it */
+async function storeSamples(node: NodeProcess): Promise<readonly string[]> {
+  const operations = [{ op: 'put', key: 'size', value: '3' }];
+  const samples = [
+    [1, 'PUT', '/namespaces/kept/config/size', { value: '1', type: 'number' }, '/namespaces/kept/config'],
+    [1, 'PUT', '/namespaces/kept/config/size', { value: '2', message: 'Größer' }, '/namespaces/kept/config/size/history'],
+    [1, 'POST', '/keys', { name: 'reader', role: 'viewer', scope: ['kept'] }, '/namespaces/kept/audit'],
+    [3, 'PUT', '/namespaces/kept/policy', { secret: ['password'] }, '/namespaces/kept/policy'],
+    [REVIEW_LEVEL, 'POST', '/namespaces/kept/change-requests', { title: 'Three', operations }, '/namespaces/kept/change-requests/1'],
+    [REVIEW_LEVEL, 'POST', '/users', { username: 'invited', role: 'editor' }, '/users'],
+  ] as const;
+  const supported = samples.filter(([since]) => since <= level);
+  for (const [, method, path, body] of supported) expect((await cluster.api(node, path, { method, body })).status, path).toBeLessThan(300);
+  return supported.map((sample) => sample[4]);
+}
+
+async function readSamples(node: NodeProcess, paths: readonly string[]): Promise<Record<string, unknown>> {
+  const read = async (path: string) => cluster.api(node, path, { headers: { 'x-confman-consistency': 'linearizable' } });
+  return Object.fromEntries(await Promise.all(paths.map(async (path) => [path, (await read(path)).json] as const)));
 }
 
 async function moreWritten(load: Load, count: number): Promise<void> {
@@ -67,6 +93,8 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
 
   test('goes to the next level, node by node under load, without a failed write', async () => {
     const last = cluster.node('n3');
+    const paths = await storeSamples(await cluster.leader());
+    const samples = await readSamples(last, paths);
     const load = Load.begin(cluster, WRITERS);
     try {
       for (const node of cluster.nodes) {
@@ -79,7 +107,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
         node.start();
         await cluster.ready();
         if (node !== cluster.nodes[0]) continue;
-        expect((await setPolicy(node, 'shared', { sharedWith: ['heir'] })).json['code']).toBe('level-too-low');
+        expect((await setPolicy(node, 'shared', { sharedWith: ['heir'] })).code).toBe(level < INHERITANCE_LEVEL ? 'level-too-low' : null);
         const agreements = (): number => node.logged('states-equal').filter((line) => String(line['nodes']) === 'n1,n2,n3').length;
         const before = agreements();
         await until('both versions compute the same state hash', () => agreements() > before);
@@ -99,6 +127,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
       (await cluster.status(last)).nodes.every(({ version }) => version === next.version),
     );
     await expectAllWritten(cluster, load);
+    expect(await readSamples(last, paths)).toMatchObject(samples);
   });
 
   test('can then link namespaces, of which a client of the release keeps reading own entries', async () => {
@@ -108,7 +137,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
     await setPolicy(node, 'heir', { inherits: ['shared'] });
     expect((await cluster.api(node, '/namespaces/heir/resolved?format=json&plain=true')).json).toEqual({ heir: 'v', shared: 'v' });
     const env = { PATH: process.env['PATH'], HOME: cluster.folder, CONFMAN_ENDPOINT: node.url, CONFMAN_KEY: cluster.adminKey };
-    const args = [join(dirname(previous.program), 'cli.mjs'), 'ls', 'heir', '-o', 'json'];
+    const args = [join(dirname(previous.program), 'cli.mjs'), 'ls', 'heir', '-o', 'json', ...(level < INHERITANCE_LEVEL ? [] : ['--own'])];
     const listed = execFileSync(process.execPath, args, { env: env as unknown as NodeJS.ProcessEnv, encoding: 'utf8' });
     expect(JSON.parse(listed)).toMatchObject([{ key: 'heir' }]);
   });

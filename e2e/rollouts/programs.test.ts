@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, test } from 'vitest';
 import { must } from '../../lib/kernel/assert.ts';
 import { condaForge, debian, ensureTool, onPath } from '../../scripts/tools.mjs';
-import { buildOfCommit, PRE_RELEASE } from '../cluster/builds.ts';
+import { buildOfCommit, PRE_RELEASE, RELEASES } from '../cluster/builds.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { freePorts } from '../cluster/ports.ts';
 import { until } from '../cluster/until.ts';
@@ -195,4 +195,18 @@ test.concurrent('a release without rollouts and --no-rollout see one change, at 
   await fleet.client.changeRequests.controlRollout(rollout, { id: rollout.id, action: 'advance' });
   await until('all have the value', () => fleet.starts.join() === 'good better,good better,,good better');
   expect(fleet.members[2]?.output).toBe('\n');
+});
+
+test.concurrent.for(Object.entries(RELEASES))('run of %s takes part in a rollout and its rollback', async ([, commit], context) => {
+  const { expect, onTestFinished } = context;
+  const release = await buildOfCommit(commit);
+  onTestFinished(async () => release.remove());
+  const fleet = await Fleet.open(cluster, onTestFinished);
+  fleet.run(1, [], join(dirname(release.program), 'cli.mjs'));
+  await fleet.connected();
+  await fleet.start('better', { stages: [100], bake: 'manual' });
+  const rollout = await fleet.until(({ counts }) => counts.accepted === 1);
+  await fleet.client.changeRequests.controlRollout(rollout, { id: rollout.id, action: 'rollback' });
+  await until('the program has the published value again', () => fleet.starts[0] !== 'good better');
+  expect(fleet.starts).toEqual(['good better good']);
 });

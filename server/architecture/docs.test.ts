@@ -169,6 +169,15 @@ describe('documents', () => {
     expect(new Set(named)).toEqual(new Set([version]));
   });
 
+  test('list the same releases as the upgrade tests', () => {
+    const changelog = textOf('CHANGELOG.md');
+    const released: readonly string[] = changelog.match(/(?<=^## )\d\S+/gm) ?? [];
+    expect(textOf('docs/operating/upgrades.md').match(/(?<=^\| )\d+\.\d+\.\d+(?= \|)/gm)).toEqual(released);
+    // The commit of a release cannot contain its own hash, so it is due with the first change after it.
+    const due = changelog.includes('\n## Unreleased\n') ? released : released.slice(1);
+    expect(textOf('e2e/cluster/builds.ts').match(/(?<=')[\d.]+(?=': '[0-9a-f]{7,}')/g)).toEqual(expect.arrayContaining([...due]));
+  });
+
   test('are all in the index of the manual', () => {
     const pages = documents.flatMap(([path]) => /^docs\/(?!README|internals\/adr)(.+)/.exec(path)?.[1] ?? []);
     expect(pages.filter((page) => !textOf('docs/README.md').includes(`](${page})`))).toEqual([]);
