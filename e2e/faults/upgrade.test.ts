@@ -114,7 +114,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
       }
       await until(`every node is at level ${NEXT}`, async () => {
         const levels = await Promise.all(cluster.nodes.map(levelAt));
-        return levels.every((level) => level === NEXT);
+        return levels.every((one) => one === NEXT);
       });
       // What is written now has the new spelling.
       await moreWritten(load, 25);
