@@ -58,6 +58,13 @@ groups:
         annotations:
           summary: The leader {{ $labels.member }} completes no writes.
           runbook_url: docs/operating/troubleshooting.md#writes-are-stalled
+      - alert: ConfmanApplyStalled
+        expr: max by (job, member) (confman_cluster_reason{code="apply-stalled"})
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: Node {{ $labels.member }} applies no changes, and serves outdated values.
+          runbook_url: docs/operating/troubleshooting.md#a-node-applies-nothing
       - alert: ConfmanReplicationLag
         expr: confman_raft_follower_lag_entries > 1000 or confman_raft_commit_index - confman_raft_applied_index > 1000
         for: 5m

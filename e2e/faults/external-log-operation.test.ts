@@ -93,6 +93,21 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     },
   );
 
+  test('names a node that applies nothing', async () => {
+    await healthy();
+    const writer = await cluster.leader();
+    const [other] = cluster.others(writer) as [NodeProcess];
+    await cluster.lab(other, { holdApply: true });
+    await cluster.put(writer, 'shop', 'k', 'held');
+    const status = await until('it is degraded', async () => {
+      const seen = (await cluster.status(writer)).cluster;
+      return seen.verdict === 'degraded' && seen;
+    });
+    expect(status).toMatchObject({ canLose: 0, reasons: [{ code: 'apply-stalled', node: other.id }] });
+    await cluster.lab(other, { holdApply: false });
+    await healthy();
+  });
+
   test('changes addresses, names, disks and the cluster secret by rolling restarts under load', async () => {
     const load = Load.begin(cluster, 1);
     load.restMs = 200;

@@ -80,9 +80,13 @@ test('is stale while it cannot apply, although it hears its leader', async () =>
   await cluster.lab(replica, { holdApply: true });
   await clientOf(n1).config.put('shop', 'k', { value: 'held' });
   await until('it says so', async () => (await freshness('shop')).includes('role=read-replica;group=default;stale=?1'));
-  await until('the status says so', async () =>
-    (await cluster.status(n1)).cluster.reasons.some(({ code }) => code === 'read-replica-stale'),
-  );
+  await until('the status says so', async () => {
+    expect((await cluster.status(n1)).cluster.reasons).toMatchObject([
+      { code: 'apply-stalled', node: replica.id, group: 'default' },
+      { code: 'read-replica-stale', node: replica.id, group: 'default' },
+    ]);
+    return true;
+  });
   expect((await clientOf(n1).changeRequests.previewRollout('shop')).data.coverage?.missing).toEqual([replica.id]);
   await cluster.lab(replica, { holdApply: false });
   await until('it is current', async () => (await freshness('shop')).includes('lag=0'));
@@ -121,6 +125,11 @@ test('serves stale reads while it is cut off, never older than a token, and catc
       ),
     );
   expect(await statuses()).toEqual([503, 200, 200, 200, 200]);
+  expect((await cluster.status(replica)).cluster.reasons).toMatchObject([
+    { code: 'read-replica-cut-off', node: replica.id, text: expect.stringMatching(/is cut off.* \d+ (s|min) old/) as unknown },
+    { code: 'no-leader' },
+    { code: 'no-leader' },
+  ]);
   expect(await cluster.metric(replica, 'confman_read_replica_staleness_seconds')).toBeGreaterThan(1);
   await until('the failure tolerance is that of the voters', async () => (await cluster.status(n1)).cluster.canLose === 1);
   expect((await cli('members', 'promote', replica.id)).err).toContain('cannot be reached');

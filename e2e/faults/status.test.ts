@@ -1,5 +1,6 @@
 /** Holds each kind of fault that the nemesis injects, until the status names it. Meanwhile the status must not hide failing writes. */
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { damageState } from '../cluster/damage.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
@@ -137,11 +138,37 @@ afterAll(async () => {
 
 const cases = Object.entries(CASES).flatMap(([kind, row]) => (typeof row === 'string' ? [] : [[kind, row] as const]));
 
-test.each(cases)('the status names the cause, and is unavailable while writes fail: %s', async (kind, fault) => {
+async function healthy(): Promise<void> {
   await until('the cluster is healthy', async () => {
     const all = await Promise.all(cluster.nodes.map(async (node) => cluster.status(node)));
     return all.every(({ cluster: { verdict, canLose } }) => verdict === 'healthy' && canLose === 1);
   });
+}
+
+test('a follower that applies nothing is named by every node, the CLI and the metrics, and is not ready', async () => {
+  await healthy();
+  const leader = await cluster.leader();
+  const [victim] = cluster.others(leader) as [NodeProcess];
+  const probes = async (): Promise<readonly number[]> =>
+    Promise.all(['/health/ready', '/health/readable'].map(async (path) => (await cluster.api(victim, path)).status));
+  await cluster.lab(victim, { holdApply: true });
+  onTestFinished(async () => cluster.lab(victim, { holdApply: false }));
+  await cluster.put(leader, 'status', 'held', 'v');
+  await until('it is not ready', async () => (await probes())[0] === 503);
+  expect(await probes()).toEqual([503, 200]);
+  for (const node of cluster.nodes)
+    await until(`${node.id} names it`, async () => {
+      const reasons = [{ code: 'apply-stalled', node: victim.id, group: 'default' }];
+      expect((await cluster.status(node)).cluster).toMatchObject({ verdict: 'degraded', canLose: 0, reasons });
+      expect((await cluster.api(node, '/metrics')).text).toContain(`confman_cluster_reason{code="apply-stalled",member="${victim.id}"} 1`);
+      return true;
+    });
+  const { code, out } = await confman(['status', '--check', '--endpoint', victim.url], { CONFMAN_KEY: cluster.adminKey });
+  expect([code, out]).toEqual([1, expect.stringMatching(`Node ${victim.id} has applied nothing in group default for \\d+ (s|min)`)]);
+});
+
+test.each(cases)('the status names the cause, and is unavailable while writes fail: %s', async (kind, fault) => {
+  await healthy();
   const leader = await cluster.leader();
   const [victim, witness] = cluster.others(leader) as [NodeProcess, NodeProcess];
   const roles = { leader, victim, witness };

@@ -4,9 +4,18 @@ import type { Reason } from './cluster.ts';
 /** Election timeouts for which a read replica counts as current. It asks the leader once in each. */
 export const READ_REPLICA_FRESH_TIMEOUTS = 3;
 
+function nodesWith(wanted: string, reasons: readonly Reason[]): ReadonlySet<string> {
+  return new Set(reasons.flatMap(({ code, node }) => (code === wanted && node !== undefined ? [node] : [])));
+}
+
+/** Names of the nodes that have committed entries to apply, and make no progress. */
+export function stalledNodes(reasons: readonly Reason[]): ReadonlySet<string> {
+  return nodesWith('apply-stalled', reasons);
+}
+
 /** Names of the nodes whose storage is full. */
 export function fullNodes(reasons: readonly Reason[]): ReadonlySet<string> {
-  return new Set(reasons.flatMap(({ code, node }) => (code === 'storage-full' && node !== undefined ? [node] : [])));
+  return nodesWith('storage-full', reasons);
 }
 
 /** The number of failures that a cluster tolerates, in words: "1 node failure". */
@@ -16,5 +25,5 @@ export function nodeFailures(count: number): string {
 
 /** Names of the nodes that lack an encryption key in use. They vote, but serve no values. */
 export function keylessNodes(reasons: readonly Reason[]): ReadonlySet<string> {
-  return new Set(reasons.flatMap(({ code, node }) => (code === 'encryption-key-missing' && node !== undefined ? [node] : [])));
+  return nodesWith('encryption-key-missing', reasons);
 }

@@ -119,7 +119,7 @@ export class LogReports {
 
   health(): readonly HealthCheck[] {
     const isInContact = this.#isInContact();
-    return healthChecks(this.#facts()).map((check) =>
+    return healthChecks(this.#facts(), this.#collector?.applyStall() ?? null).map((check) =>
       check.name === 'leader'
         ? {
             name: 'log',

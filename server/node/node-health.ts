@@ -51,12 +51,13 @@ export function nodeReasons({ node, groups, disk, clockAheadMs }: NodeFacts): re
   return reasons;
 }
 
-export function healthChecks({ groups, view, disk, readyLagEntriesMax, detail }: NodeFacts): readonly HealthCheck[] {
+/** @param stall as `StatusCollector.applyStall` */
+export function healthChecks({ groups, view, disk, readyLagEntriesMax, detail }: NodeFacts, stall: string | null): readonly HealthCheck[] {
   const lag = Math.max(0, view.commitIndex - view.appliedIndex);
   const leader = view.leader === null ? 'no leader known' : `leader is ${view.leader}`;
   // A cluster that has just been formed has no API key until its first command, so it could only refuse every request.
   const seeded = groups !== null && groups.machine(DEFAULT_GROUP)?.lastStamp() !== null;
-  const behind = `${lag} entries behind commit, ${readyLagEntriesMax} allowed`;
+  const behind = stall ?? `${lag} entries behind commit, ${readyLagEntriesMax} allowed`;
   const member = groups === null ? 'not a member of a cluster yet' : 'member of the current configuration';
   return [
     { name: 'replica', ok: view.condition === 'ok', detail: detail === '' ? view.condition : `${view.condition}: ${detail}` },
@@ -64,7 +65,7 @@ export function healthChecks({ groups, view, disk, readyLagEntriesMax, detail }:
     { name: 'leader', ok: view.leader !== null, detail: leader },
     {
       name: 'applied',
-      ok: seeded && lag <= readyLagEntriesMax,
+      ok: seeded && stall === null && lag <= readyLagEntriesMax,
       okForReads: seeded,
       detail: seeded ? behind : 'the first key of the cluster is not applied yet',
     },

@@ -1,40 +1,80 @@
-/** Detects a leader that has its quorum and still completes no writes, for example because a disk hangs. */
+/** Detects replicas that have entries to apply and make no progress, for example because a disk hangs. */
 import type { Reason } from '../../lib/contract/cluster.ts';
+import { durationText } from '../../lib/kernel/duration-text.ts';
 import type { ReplicaReport } from './status.ts';
 
-/** Consecutive samples without progress that make a stall. Samples are counted instead of time, which also passes in a paused process. */
+/**
+ * Consecutive samples without progress that make a stall: longer than a checkpoint or a comparison holds entries back. Samples are counted
+ * instead of time, which also passes in a paused process.
+ */
 const STALL_SAMPLES = 4;
 
-export class StallWatch {
-  /** Led groups with unapplied entries: their applied index, and the number of samples that have shown it. */
-  #waiting = new Map<string, { readonly appliedIndex: number; readonly samples: number }>();
+interface Waiting {
+  readonly appliedIndex: number;
+  /** Number of samples that have shown this index, and the time of the first. */
+  readonly samples: number;
+  readonly sinceMs: number;
+}
 
-  sample(replicas: readonly ReplicaReport[]): void {
-    const waiting = replicas.filter(({ leads, row }) => leads && Math.max(row.lastIndex, row.commitIndex) > row.appliedIndex);
+/** A leader also has to commit its entries. */
+function hasWork({ leads, row }: ReplicaReport): boolean {
+  return row.role !== 'quarantined' && Math.max(leads ? row.lastIndex : 0, row.commitIndex) > row.appliedIndex;
+}
+
+export class StallWatch {
+  /** Groups with unapplied entries. */
+  #waiting = new Map<string, Waiting>();
+
+  sample(replicas: readonly ReplicaReport[], nowMs: number): void {
     this.#waiting = new Map(
-      waiting.map((replica) => [replica.group, { appliedIndex: replica.row.appliedIndex, samples: this.#samples(replica) + 1 }]),
+      replicas.filter(hasWork).map((replica) => {
+        const { samples = 0, sinceMs = nowMs } = this.#seen(replica) ?? {};
+        return [replica.group, { appliedIndex: replica.row.appliedIndex, samples: samples + 1, sinceMs }];
+      }),
     );
   }
 
-  reasons(node: string, replicas: readonly ReplicaReport[]): readonly Reason[] {
-    return replicas
-      .filter((replica) => replica.leads && this.#samples(replica) >= STALL_SAMPLES)
-      .map(({ group, row }) => {
-        const isCommitted = row.commitIndex > row.appliedIndex;
-        return {
-          code: 'writes-stalled',
-          node,
-          group,
-          text: `Writes to group ${group} time out: its leader ${node} ${isCommitted ? 'does not apply committed entries' : 'cannot commit new entries'}.`,
-          help: isCommitted
-            ? `Check the disk of ${node}, or transfer leadership with "confman transfer-leader".`
-            : 'Check the disks that hold the log, and the network between them.',
-        };
-      });
+  reasons(node: string, replicas: readonly ReplicaReport[], nowMs: number): readonly Reason[] {
+    const leaders = this.#stalled(replicas).filter(({ leads }) => leads);
+    const others = replicas.filter(({ leads }) => !leads);
+    const stall = this.applyStall(others, nowMs);
+    const help = `Its reads are outdated, and those with a newer version time out. Check the disk of ${node}, or restart it.`;
+    return [
+      ...leaders.map((replica) => leaderReason(node, replica)),
+      ...(stall === null ? [] : [{ code: 'apply-stalled', node, group: stall.group, text: `Node ${node} ${stall.detail}.`, help }]),
+    ];
   }
 
-  #samples({ group, row }: ReplicaReport): number {
-    const seen = this.#waiting.get(group);
-    return seen?.appliedIndex === row.appliedIndex ? seen.samples : 0;
+  /** The group whose committed entries have waited longest; null if none is stalled. A disk stalls all groups, so the rest is only named. */
+  applyStall(replicas: readonly ReplicaReport[], nowMs: number): { readonly group: string; readonly detail: string } | null {
+    const stalledMs = (replica: ReplicaReport): number => nowMs - (this.#seen(replica)?.sinceMs ?? nowMs);
+    const [first, ...rest] = this.#stalled(replicas)
+      .filter(({ row }) => row.commitIndex > row.appliedIndex)
+      .toSorted((a, b) => stalledMs(b) - stalledMs(a));
+    if (first === undefined) return null;
+    const also = rest.length === 0 ? '' : `, and is also stalled in ${rest.map(({ group }) => group).join(', ')}`;
+    return { group: first.group, detail: `has applied nothing in group ${first.group} for ${durationText(stalledMs(first))}${also}` };
   }
+
+  #stalled(replicas: readonly ReplicaReport[]): readonly ReplicaReport[] {
+    return replicas.filter((replica) => hasWork(replica) && (this.#seen(replica)?.samples ?? 0) >= STALL_SAMPLES);
+  }
+
+  #seen({ group, row }: ReplicaReport): Waiting | undefined {
+    const seen = this.#waiting.get(group);
+    return seen?.appliedIndex === row.appliedIndex ? seen : undefined;
+  }
+}
+
+function leaderReason(node: string, { group, row }: ReplicaReport): Reason {
+  const isCommitted = row.commitIndex > row.appliedIndex;
+  return {
+    code: 'writes-stalled',
+    node,
+    group,
+    text: `Writes to group ${group} time out: its leader ${node} ${isCommitted ? 'does not apply committed entries' : 'cannot commit new entries'}.`,
+    help: isCommitted
+      ? `Check the disk of ${node}, or transfer leadership with "confman transfer-leader".`
+      : 'Check the disks that hold the log, and the network between them.',
+  };
 }

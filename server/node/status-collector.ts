@@ -58,10 +58,19 @@ export class StatusCollector {
 
   /** Called at every tick of the node. */
   tick(): void {
-    const { runtime, host, replica } = this.#options;
+    const { runtime } = this.#options;
     if (runtime.nowMs() < this.#nextSampleMs) return;
     this.#nextSampleMs = runtime.nowMs() + STALL_SAMPLE_MS;
-    this.#stalls.sample(host.groups().map((group) => replica(group)));
+    this.#stalls.sample(this.#replicas(), runtime.nowMs());
+  }
+
+  /** Describes committed entries that this node has stopped applying; null if it makes progress. */
+  applyStall(): string | null {
+    return this.#stalls.applyStall(this.#replicas(), this.#options.runtime.nowMs())?.detail ?? null;
+  }
+
+  #replicas(): readonly ReplicaReport[] {
+    return this.#options.host.groups().map((group) => this.#options.replica(group));
   }
 
   collect(): Promise<ClusterStatus> {
@@ -126,7 +135,7 @@ export class StatusCollector {
   report(): NodeReport {
     const { self, url, version, startedMs, runtime, host } = this.#options;
     const disk = this.#options.disk();
-    const replicas = host.groups().map((group) => this.#options.replica(group));
+    const replicas = this.#replicas();
     const encryption = this.#options.encryption?.();
     const state = host.machine(DEFAULT_GROUP)?.encryption();
     return {
@@ -144,7 +153,11 @@ export class StatusCollector {
       level: host.machine(DEFAULT_GROUP)?.level() ?? 0,
       isEncrypted: state && state.keyId !== null,
       replicas,
-      reasons: [...this.#options.reasons(), ...this.#stalls.reasons(self, replicas), ...encryptionReasons(self, encryption, state)],
+      reasons: [
+        ...this.#options.reasons(),
+        ...this.#stalls.reasons(self, replicas, runtime.nowMs()),
+        ...encryptionReasons(self, encryption, state),
+      ],
     };
   }
 }

@@ -135,15 +135,41 @@ describe('the status of a cluster', () => {
   });
 });
 
-test('a leader is stalled only while entries wait and none is applied', () => {
-  const watch = new StallWatch();
-  const after = (...samples: readonly Told[]): readonly string[] => {
-    for (const told of samples) watch.sample(report('n1', told).replicas);
-    return watch.reasons('n1', report('n1', samples.at(-1) ?? {}).replicas).map(({ code }) => code);
-  };
-  const [idle, stuck] = [{ leads: true }, { leads: true, applied: 9 }];
-  expect(after(idle, idle, idle, idle, stuck)).toEqual([]);
-  expect(after(...[1, 2, 3, 4, 5].map((applied) => ({ leads: true, applied })))).toEqual([]);
-  expect(after(stuck, stuck, stuck, stuck)).toEqual(['writes-stalled']);
-  expect(watch.reasons('n1', report('n1', idle).replicas)).toEqual([]);
+describe('a replica', () => {
+  function watching(): (...samples: readonly Told[]) => readonly string[] {
+    const watch = new StallWatch();
+    let nowMs = 0;
+    return (...samples) => {
+      for (const told of samples) watch.sample(report('n1', told).replicas, (nowMs += 1_000));
+      return watch.reasons('n1', report('n1', samples.at(-1) ?? {}).replicas, nowMs).map(({ code }) => code);
+    };
+  }
+
+  test.each([
+    [true, 'writes-stalled'],
+    [false, 'apply-stalled'],
+  ])('is stalled only while entries wait and none is applied (leads: %s)', (leads, code) => {
+    const after = watching();
+    const [idle, stuck] = [{ leads }, { leads, applied: 9 }];
+    expect(after(idle, idle, idle, idle, idle)).toEqual([]);
+    expect(after(stuck, stuck, stuck)).toEqual([]);
+    expect(after(...[1, 2, 3, 4, 5].map((applied) => ({ leads, applied })))).toEqual([]);
+    expect(after(stuck, stuck, stuck, stuck)).toEqual([code]);
+    expect(after()).toEqual([]);
+  });
+
+  test('that is quarantined is not called stalled as well', () => {
+    expect(watching()(...Array.from({ length: 9 }, () => ({ applied: 9, quarantined: true })))).toEqual([]);
+  });
+
+  test('that is stalled in several groups has one reason, with the longest duration', () => {
+    const watch = new StallWatch();
+    const stuck = (...groups: string[]): NodeReport['replicas'] =>
+      groups.flatMap((group) => report('n1', { applied: 9 }).replicas.map((replica) => ({ ...replica, group })));
+    watch.sample(stuck('g'), 0);
+    for (const nowMs of [1_000, 2_000, 3_000, 4_000]) watch.sample(stuck('default', 'g'), nowMs);
+    expect(watch.reasons('n1', stuck('default', 'g'), 360_000)).toMatchObject([
+      { group: 'g', text: 'Node n1 has applied nothing in group g for 6 min, and is also stalled in default.' },
+    ]);
+  });
 });

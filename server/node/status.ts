@@ -12,11 +12,12 @@ import type {
   ReplicaRole,
   Verdict,
 } from '../../lib/contract/cluster.ts';
-import { keylessNodes, READ_REPLICA_FRESH_TIMEOUTS } from '../../lib/contract/cluster-health.ts';
+import { keylessNodes, READ_REPLICA_FRESH_TIMEOUTS, stalledNodes } from '../../lib/contract/cluster-health.ts';
 import { encryptionOffText } from '../../lib/contract/encryption-warnings.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import type { PeerRefusal } from '../peers/types.ts';
 import type { MemberInfo } from '../state/member-info.ts';
+import { cutOffReason, staleReasons } from './read-replica-reasons.ts';
 
 /** The report of one node about itself. */
 export interface NodeReport {
@@ -63,13 +64,20 @@ export interface StatusInput {
   readonly store?: { readonly reachable: boolean; readonly facts: LogStore | null; readonly warnings?: readonly Reason[] } | undefined;
 }
 
+/** Reasons for which a node cannot become the writer of a shared log. */
+const CANNOT_WRITE = /^(?:store-|storage-full|replica-quarantined|encryption-key-missing|apply-stalled)/;
+
 export function assembleStatus(input: StatusInput): ClusterStatus {
   const { store } = input;
   const nodes = input.members.map((member) => nodeRow(input, member));
   const groups = input.groups.map((group) => groupStatus(input, group));
+  const cutOff = cutOffReason(input.self, nodes, groups);
   const reasons = [
+    ...(cutOff === null ? [] : [cutOff]),
     ...freshReports(input).flatMap(({ reasons: own }) => own),
-    ...nodeReasons(nodes, input),
+    ...(cutOff === null ? groups.flatMap((group) => staleReasons(group, input.self, input.electionTimeoutMs)) : []),
+    // A node that is cut off cannot tell why the others are silent.
+    ...nodeReasons(nodes, input).filter(({ code }) => cutOff === null || !/^node-(?:suspect|unreachable)$/.test(code)),
     ...(store === undefined ? groups.flatMap((group) => groupReasons(group, input)) : []),
   ];
   // Reasons that only inform do not change the verdict.
@@ -79,11 +87,12 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
     ...unusedKeyReasons(input, groups),
     ...(store?.warnings ?? []),
   ];
-  const cannotWrite = new Set(
-    reasons.filter(({ code }) => /^(?:store-|storage-full|replica-quarantined|encryption-key-missing)/.test(code)).map(({ node }) => node),
-  );
+  const cannotWrite = new Set(reasons.filter(({ code }) => CANNOT_WRITE.test(code)).map(({ node }) => node));
   const writers = nodes.filter(({ id, state }) => state === 'live' && !cannotWrite.has(id)).length;
-  const spare = store === undefined ? Math.min(...groups.map((group) => spareVoters(input, group, nodes))) : Math.max(0, writers - 1);
+  const spare =
+    store === undefined
+      ? Math.min(...groups.map((group) => spareVoters(input, group, nodes, stalledNodes(reasons))))
+      : Math.max(0, writers - 1);
   const holders = keyHolders(nodes, reasons);
   const canLose = Math.min(
     spare,
@@ -227,14 +236,15 @@ function votersOf(input: StatusInput, group: string): Voters {
 
 /**
  * Number of further nodes that may fail before this group loses its quorum. During a joint configuration, the smaller number of both
- * quorums.
+ * quorums. A stalled node does not count: it may acknowledge nothing, and would complete no write as the leader.
  */
-function spareVoters(input: StatusInput, group: GroupStatus, nodes: readonly NodeRow[]): number {
+function spareVoters(input: StatusInput, group: GroupStatus, nodes: readonly NodeRow[], stalled: ReadonlySet<string>): number {
   const { voters, outgoing } = votersOf(input, group.id);
   const spare = (half: readonly string[]): number => {
     const well = half.filter(
       (name) =>
         ['live', 'joining'].includes(nodes.find(({ id }) => id === name)?.state ?? '') &&
+        !stalled.has(name) &&
         group.members.find(({ node }) => node === name)?.role !== 'quarantined',
     );
     return Math.max(0, well.length - (Math.floor(half.length / 2) + 1));
@@ -343,21 +353,8 @@ function cutOffReasons({ id, leader, members }: GroupStatus, electionTimeoutMs: 
     }));
 }
 
-function staleReasons({ id, members }: GroupStatus, electionTimeoutMs: number): readonly Reason[] {
-  const freshMs = READ_REPLICA_FRESH_TIMEOUTS * electionTimeoutMs;
-  return members
-    .filter(({ role, ageMs, lastContactMs }) => role === 'read-replica' && ageMs === 0 && (lastContactMs ?? Infinity) > freshMs)
-    .map(({ node }) => ({
-      code: 'read-replica-stale',
-      node,
-      group: id,
-      text: `The read replica ${node} is behind in group ${id}, and marks its responses as stale.`,
-      help: 'It catches up automatically. If this lasts, check its link to the leader, and its disk.',
-    }));
-}
-
 function groupReasons(group: GroupStatus, { electionTimeoutMs, members, self }: StatusInput): readonly Reason[] {
-  if (group.leader !== null) return [...cutOffReasons(group, electionTimeoutMs), ...staleReasons(group, electionTimeoutMs)];
+  if (group.leader !== null) return cutOffReasons(group, electionTimeoutMs);
   return [
     {
       code: 'no-leader',

@@ -277,7 +277,7 @@ export class ConsensusNode implements NodeServices {
   }
 
   async health(): Promise<readonly HealthCheck[]> {
-    return healthChecks(this.#facts());
+    return healthChecks(this.#facts(), this.#serving?.status.applyStall() ?? null);
   }
 
   metrics(): readonly MetricSample[] {

@@ -3,7 +3,7 @@
  * and only if the difference is at least two.
  */
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
-import { fullNodes } from '../../../lib/contract/cluster-health.ts';
+import { fullNodes, stalledNodes } from '../../../lib/contract/cluster-health.ts';
 import type { PeerTransport } from '../../peers/types.ts';
 import { nameOfPeer } from '../../node/peer-name.ts';
 import type { ReplicaHost } from '../loop/host.ts';
@@ -91,15 +91,16 @@ export class LeaderSpread {
     void this.#transfer(view);
   }
 
-  /** Makes the next transfer to a node with free space. A full one would hand the group back. */
+  /** Makes the next transfer to a node that can lead. A full one would hand the group back, and a stalled one would stop its writes. */
   async #transfer(view: LeadersView): Promise<void> {
     const { host, status, logger } = this.#options;
     // Asking takes a round trip, so fitness is that of the moment of the decision.
     const fit = new Set(
       view.movable.flatMap((group) => view.nodes.filter((node) => view.fit(group, node)).map((node) => `${group} ${node}`)),
     );
-    const full = fullNodes((await status()).cluster.reasons);
-    const transfer = nextTransfer({ ...view, fit: (group, node) => !full.has(node) && fit.has(`${group} ${node}`) });
+    const { reasons } = (await status()).cluster;
+    const unfit = new Set([...fullNodes(reasons), ...stalledNodes(reasons)]);
+    const transfer = nextTransfer({ ...view, fit: (group, node) => !unfit.has(node) && fit.has(`${group} ${node}`) });
     if (transfer === null || !host.leads(transfer.group)) return;
     const replica = host.replica(transfer.group);
     const to = replica?.raft.confState.voters.find((id) => nameOfPeer(id) === transfer.to);

@@ -142,6 +142,23 @@ test('the verdict has a reason even if the store is lost while a silent peer is 
   expect(reasons.includes('store-unreachable')).toBe(verdict === 'unavailable');
 });
 
+test('a node that applies nothing degrades the cluster and is not ready', async () => {
+  const world = new World();
+  const [one, two] = [await world.add('n1'), await world.add('n2')];
+  const failing = async (): Promise<unknown> => (await two.node?.health())?.filter(({ ok }) => !ok);
+  // These nodes compare their states every second, and hold entries back for that.
+  for (let second = 0; second < 20; second += 1) expect(await world.status(one)).toMatchObject({ verdict: 'healthy', canLose: 1 });
+  two.node?.labSet({ holdApply: true });
+  await world.write(one);
+  await world.pass(360_000);
+  for (const node of [one, two])
+    expect(await world.status(node)).toMatchObject({ verdict: 'degraded', canLose: 0, reasons: ['apply-stalled'] });
+  expect(await failing()).toMatchObject([{ name: 'applied', okForReads: true, detail: expect.stringContaining('for 6 min') as unknown }]);
+  two.node?.labSet({ holdApply: false });
+  await world.pass(100);
+  expect([(await world.status(one)).verdict, await failing()]).toEqual(['healthy', []]);
+});
+
 test('a writer with a full disk hands over to a node with space', async () => {
   const world = new World();
   const [one, two, three] = [await world.add('n1'), await world.add('n2'), await world.add('n3')];
