@@ -26,7 +26,7 @@ export function policiesAfter({ rules }: Rules, { path, after }: LinkEdit): Poli
 }
 
 /** Names the consumers that the caller may read, and counts the others. */
-function named({ principal }: Call, consumers: readonly string[]): string {
+export function named({ principal }: Call, consumers: readonly string[]): string {
   const names = consumers.filter((one) => mayIn(principal.grants, 'read', one));
   const hidden = consumers.length - names.length;
   return joinTruncated([...(hidden === 0 ? [] : [`${countOf(hidden, 'namespace')} that you cannot read`]), ...names], NAMED_MAX);
@@ -72,20 +72,24 @@ function demands(namespace: string, policyOf: PolicyOf, keys: readonly string[])
   ];
 }
 
-/** The first demand of a consumer that its source lacks, for any key. */
-function shortfall(services: Rules, edit: LinkEdit, consumer: string, source: string): string | null {
-  const policyOf = policiesAfter(services, edit);
-  const paths = [edit.path, ...(edit.after.except ?? []), ...(edit.after.review?.except ?? [])];
+/** The part of a link in which the same policies apply to all keys. */
+export interface LinkedFolder {
+  readonly consumer: string;
+  readonly source: string;
+  readonly folder: string;
+}
+
+/** The links that exist after an edit, and to whose ends its policy applies. */
+export function linkedFolders({ rules }: Rules, { path, after }: LinkEdit): readonly LinkedFolder[] {
+  const paths = [path, ...(after.except ?? []), ...(after.review?.except ?? [])];
   const foldersOf = (namespace: string): readonly string[] => [
-    ...services.rules.folders(namespace),
-    ...paths.flatMap((path) => keyPrefixBelow(path, namespace) ?? []),
+    ...rules.folders(namespace),
+    ...paths.flatMap((one) => keyPrefixBelow(one, namespace) ?? []),
   ];
-  for (const folder of new Set(['', ...foldersOf(consumer), ...foldersOf(source)])) {
-    const offered = demands(source, policyOf, [folder]);
-    const lacking = demands(consumer, policyOf, [folder]).find(([level], at) => level > (offered[at]?.[0] ?? 0));
-    if (lacking !== undefined) return lacking[1] + (folder === '' ? '' : ` for ${folder}`);
-  }
-  return null;
+  const own = (after.inherits ?? []).map((source) => ({ consumer: path, source }));
+  return [...rules.links().filter(({ consumer }) => consumer !== path), ...own]
+    .filter(({ consumer, source }) => keyPrefixBelow(path, consumer) !== null || keyPrefixBelow(path, source) !== null)
+    .flatMap((link) => [...new Set(['', ...foldersOf(link.consumer), ...foldersOf(link.source)])].map((folder) => ({ ...link, folder })));
 }
 
 /** @throws ServiceError `link-conflict` */
@@ -100,11 +104,12 @@ export function requireSoundLinks(services: Rules, call: Call, edit: LinkEdit): 
   const dropped = rules.consumers(path).filter((consumer) => !covers(sharedWith, consumer));
   if (dropped.length > 0)
     throw new ServiceError('link-conflict', `${path} has to stay shared with ${named(call, dropped)}: remove it from their inherits first`);
-  const links = [...rules.links().filter(({ consumer }) => consumer !== path), ...inherits.map((source) => ({ consumer: path, source }))];
-  for (const { consumer, source } of links) {
-    if (keyPrefixBelow(path, consumer) === null && keyPrefixBelow(path, source) === null) continue;
-    const lacking = shortfall(services, edit, consumer, source);
-    if (lacking === null) continue;
+  const policyOf = policiesAfter(services, edit);
+  for (const { consumer, source, folder } of linkedFolders(services, edit)) {
+    const offered = demands(source, policyOf, [folder]);
+    const demand = demands(consumer, policyOf, [folder]).find(([level], at) => level > (offered[at]?.[0] ?? 0));
+    if (demand === undefined) continue;
+    const lacking = demand[1] + (folder === '' ? '' : ` for ${folder}`);
     throw new ServiceError(
       'link-conflict',
       `${named(call, [consumer])} requires ${lacking}, and its source ${source} would not: a source has to require at least what its consumers do`,

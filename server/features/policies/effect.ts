@@ -11,6 +11,7 @@ import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
+import type { Delegations } from '../inheritance/delegation.ts';
 import { readersWithoutReveal, restrictedOnlyBy } from '../restricted/policy.ts';
 import { impactOf } from '../schemas/stored-entries.ts';
 import { type Matches, findMatches } from './pattern-matches.ts';
@@ -91,6 +92,7 @@ export async function effectOf(
   services: Services,
   call: Call,
   edit: PolicyEdit,
+  delegations: Delegations,
   released: readonly RequestRow[],
   isDryRun: boolean,
 ): Promise<Effect> {
@@ -114,13 +116,14 @@ export async function effectOf(
   const mismatches = checksValues ? await impactOf(services, call, path, after).catch(tooSlow) : undefined;
   const patterns = found.patterns.map(({ field, pattern, count, items }) => ({ field, pattern, count, items }));
   return {
-    weaker: [...weakened(path, before, after)],
+    weaker: [...weakened(path, before, after), ...delegations.weaker],
     warnings: [
       ...requestWarnings(call, released),
       ...patternWarnings(services, found),
       ...(await accessWarnings(services, call, edit, found).catch(unlisted)),
       ...(await missingWarnings(services, call, edit.path, edit.after)),
       ...linkWarnings(services, edit),
+      ...delegations.warnings,
       ...ownWarnings(edit),
       ...stopped,
     ],

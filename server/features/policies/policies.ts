@@ -31,6 +31,7 @@ import { needsServices } from '../rollouts/policy.ts';
 import { type PolicyEdit, weakened } from './weakened.ts';
 import { cancelAutoPublish, releasedRequests } from './cancel-auto-publish.ts';
 import { requiredInForce } from '../../../lib/contract/required.ts';
+import { type Delegations, checkDelegations } from '../inheritance/delegation.ts';
 import { requireSoundLinks } from '../inheritance/link-rules.ts';
 import { type Relinked, relink, requireReason } from '../inheritance/relink.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
@@ -194,9 +195,11 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
   const { warnings, approvers, shortage } = await validateContent(services, call, input);
   let edit: PolicyEdit = { path, before: {}, after: {} };
   let relinked: Relinked = { warnings: [] };
+  let delegations: Delegations = { weaker: [], warnings: [] };
   const stopped: RequestRow[] = [];
   const written = await changeDocument(services, call, { kind: KIND, name: path }, async (current) => {
     edit = judge(services, call, shortage, input, current);
+    delegations = checkDelegations(services, call, edit);
     relinked = await relink(services, call, edit);
     requireReason(path, relinked, input.emergency);
     const released = await releasedRequests(services, call, edit);
@@ -204,14 +207,14 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
     stopped.push(...released);
     const content = body === null ? null : JSON.stringify(edit.after);
     const isEmergency = relinked.links?.emergency === true;
-    const weakens = isEmergency || weakened(path, edit.before, edit.after).length > 0;
+    const weakens = isEmergency || delegations.weaker.length > 0 || weakened(path, edit.before, edit.after).length > 0;
     const message = [isEmergency ? `Emergency: ${input.emergency}` : '', body?.message ?? ''].filter((part) => part !== '').join('\n');
     // Like a restriction, a link has to be known to a node before it serves what was written afterwards.
     return { content, message, weakens, restricts: restricts(body) || isLinking(body) || undefined };
   });
   const { revision, pending } = written.data;
   const version = formatVersion(CLUSTER_GROUP, written.position);
-  const effect = await effectOf(services, call, edit, stopped, false);
+  const effect = await effectOf(services, call, edit, delegations, stopped, false);
   const data = { path, revision, dryRun: false, pending: [...pending], version, approvers, links: relinked.links, ...effect };
   return { ...written, data: { ...data, warnings: [...warnings, ...relinked.warnings, ...effect.warnings] } };
 }
@@ -223,8 +226,9 @@ export async function dryRunPolicy(services: RolloutServices, call: WriteCall, i
   const read = await readDocument(services, call, KIND, path);
   const { document } = read.data;
   const edit = judge(services, call, null, input, document?.content === null ? null : document);
+  const delegations = checkDelegations(services, call, edit);
   const { links, warnings: linkWarnings } = await relink(services, call, edit);
-  const effect = await effectOf(services, call, edit, await releasedRequests(services, call, edit), true);
+  const effect = await effectOf(services, call, edit, delegations, await releasedRequests(services, call, edit), true);
   const data = { path, revision: (document?.revision ?? 0) + 1, dryRun: true, pending: [], version: null, approvers, links, ...effect };
   return { ...read, data: { ...data, warnings: [...warnings, ...linkWarnings, ...effect.warnings] } };
 }

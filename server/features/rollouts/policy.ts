@@ -79,7 +79,7 @@ export function needsServices(rule: Pick<RolloutRule, 'paceWrites' | (typeof SER
 }
 
 /** A number and a percentage cannot be compared, so a change from one to the other counts. */
-function allowsMore(before: MaxUnavailable = MAX_UNAVAILABLE_DEFAULT, after: MaxUnavailable = MAX_UNAVAILABLE_DEFAULT): boolean {
+export function allowsMore(before: MaxUnavailable = MAX_UNAVAILABLE_DEFAULT, after: MaxUnavailable = MAX_UNAVAILABLE_DEFAULT): boolean {
   return after !== 1 && (typeof before !== typeof after || unavailableLimit(after, 100) > unavailableLimit(before, 100));
 }
 

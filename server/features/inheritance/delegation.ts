@@ -1,0 +1,98 @@
+/**
+ * Finds where a source is changed by other approvers, or by a looser rollout plan, than a policy of its consumer prescribes. Only an
+ * administrator of that policy may allow this, since nobody else could relax the policy itself.
+ */
+import { type PolicyOf, type ReviewRule, reviewInForce } from '../../../lib/contract/policy.ts';
+import { type Plan, rolloutInForce } from '../../../lib/contract/rollouts.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
+import { mayAdminister, mayIn } from '../../auth/principal.ts';
+import type { Call } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { policyName } from '../../services/rules/policy-names.ts';
+import { allowsMore } from '../rollouts/policy.ts';
+import { type LinkEdit, type LinkedFolder, linkedFolders, named, policiesAfter } from './link-rules.ts';
+
+const WORDS = {
+  approvers: (policy: string) => `with other approvers than ${policy} names`,
+  proposers: (policy: string) => `from proposers that ${policy} does not trust`,
+  plan: (policy: string) => `by a looser rollout plan than ${policy} prescribes`,
+} as const;
+
+interface Delegation extends LinkedFolder {
+  readonly kind: keyof typeof WORDS;
+  /** Path of the consumer's policy that the source does not keep. */
+  readonly from: string;
+}
+
+export interface Delegations {
+  /** Those that the edit creates against a rule that it leaves as it is. */
+  readonly weaker: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+const isAmong = (names: readonly string[], all: readonly string[] = []): boolean => names.every((name) => all.includes(name));
+
+function reviewGaps(rule: ReviewRule, offered: readonly ReviewRule[]): readonly Delegation['kind'][] {
+  const enough = offered.filter(({ approvals }) => approvals >= rule.approvals);
+  const fitting = enough.filter(({ approvers }) => rule.approvers === undefined || (approvers && isAmong(approvers, rule.approvers)));
+  // An untrusted proposer needs one approval more.
+  const isGuarded = (fitting.length > 0 ? fitting : enough).some(
+    ({ approvals, trustedProposers = [] }) => approvals > rule.approvals || isAmong(trustedProposers, rule.trustedProposers),
+  );
+  return [...(fitting.length > 0 ? [] : ['approvers' as const]), ...(isGuarded ? [] : ['proposers' as const])];
+}
+
+function isLooser(offered: Plan, binding: Plan): boolean {
+  return (
+    (binding.healthUrl !== undefined && offered.healthUrl !== binding.healthUrl) ||
+    offered.maxSilent > binding.maxSilent ||
+    allowsMore(binding.maxUnavailable, offered.maxUnavailable) ||
+    offered.stages.some((share, at) => share > (binding.stages[at] ?? 100))
+  );
+}
+
+function delegationsOf(policyOf: PolicyOf, link: LinkedFolder): readonly Delegation[] {
+  const { consumer, source, folder } = link;
+  const offered = reviewInForce(source, policyOf, [folder]).review.map(({ value }) => value);
+  const found = reviewInForce(consumer, policyOf, [folder]).review.flatMap(({ value, from }) =>
+    reviewGaps(value, offered).map((kind) => ({ ...link, kind, from })),
+  );
+  const { plan, requiredBy } = rolloutInForce(consumer, policyOf, [folder]);
+  const keepsPlan = requiredBy === null || !isLooser(rolloutInForce(source, policyOf, [folder]).plan, plan);
+  return keepsPlan ? found : [...found, { ...link, kind: 'plan', from: requiredBy }];
+}
+
+function textsOf(call: Call, all: readonly Delegation[]): readonly string[] {
+  const { grants } = call.principal;
+  const wordsOf = ({ consumer, from, kind }: Delegation): string =>
+    WORDS[kind](mayIn(grants, 'read', consumer) ? policyName(from) : 'a policy there');
+  return [...groupBy(all, ({ source }) => source)].flatMap(([source, ofSource]) =>
+    Array.from(groupBy(ofSource, wordsOf), ([words, same]) => {
+      return `changes of ${source} reach ${named(call, [...new Set(same.map(({ consumer }) => consumer))])} ${words}`;
+    }),
+  );
+}
+
+/** @throws ServiceError `link-conflict` if the edit creates one, and the caller does not administer the policy concerned */
+export function checkDelegations(services: Pick<Services, 'rules'>, call: Call, edit: LinkEdit): Delegations {
+  const { rules } = services;
+  const { grants } = call.principal;
+  const isLinked = ({ consumer, source }: LinkedFolder): boolean => rules.sources(consumer).includes(source);
+  const isNew = (one: Delegation): boolean =>
+    !isLinked(one) || !delegationsOf(rules.policyOf, one).some(({ kind, from }) => kind === one.kind && from === one.from);
+  const all = linkedFolders(services, edit).flatMap((link) => delegationsOf(policiesAfter(services, edit), link));
+  const created = all.filter(isNew);
+  const [refused] = textsOf(
+    call,
+    created.filter(({ from }) => !(from === '' ? mayAdminister(grants) : mayIn(grants, 'admin', from))),
+  );
+  if (refused !== undefined)
+    throw new ServiceError(
+      'link-conflict',
+      `this would let ${refused}: give the source the same rule, or have an administrator of that policy make this change`,
+    );
+  const weaker = new Set(created.filter((one) => one.from !== edit.path || !isLinked(one)));
+  const others = all.filter((one) => !weaker.has(one));
+  return { weaker: textsOf(call, [...weaker]), warnings: textsOf(call, others) };
+}
