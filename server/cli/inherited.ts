@@ -2,24 +2,59 @@
 import type { ConfmanClient } from '../../lib/client/create-client.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import type { InheritedOptions } from '../../lib/client/resources/inheritance.ts';
-import type { ReadOptions } from '../../lib/client/types.ts';
+import type { AnswerMeta, ReadOptions } from '../../lib/client/types.ts';
+import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { withSourceSecrecy } from '../../lib/contract/secrets.ts';
 import { type PolicyOf, policyInForce } from '../../lib/contract/policy.ts';
 import { overrideTexts, reachText } from '../../lib/contract/reach-text.ts';
 import { countOf } from '../../lib/kernel/count-of.ts';
-import type { InheritedList } from '../../lib/contract/schemas/entries.ts';
+import type { InheritedEntry, InheritedList } from '../../lib/contract/schemas/entries.ts';
 import { truncateList } from '../../lib/kernel/truncate.ts';
 
 const LISTED_MAX = 50;
 
 /** The entries that a namespace inherits. Nodes of earlier releases and agents lack the route, and have none. */
-export async function inheritedEntries(
-  client: ConfmanClient,
-  namespace: string,
-  options: InheritedOptions,
-): Promise<InheritedList['items']> {
+async function inheritedEntries(client: ConfmanClient, namespace: string, options: InheritedOptions): Promise<InheritedList['items']> {
   try {
     return (await client.inheritance.list(namespace, options)).data.items;
+  } catch (error) {
+    if (isConfmanError(error) && error.status === 404) return [];
+    throw error;
+  }
+}
+
+/** The entries of a namespace and of its sources. Of those with the same key, the last one wins. */
+export interface Layers {
+  readonly sources: readonly string[];
+  readonly entries: readonly InheritedEntry[];
+}
+
+/** Reads all layers in one request, so that a key which moves between them is not missed. */
+export async function readLayers(client: ConfmanClient, namespace: string, options: InheritedOptions): Promise<Layers> {
+  try {
+    const { items, sources = [] } = (await client.inheritance.list(namespace, { ...options, layers: true })).data;
+    return { sources, entries: items };
+  } catch (error) {
+    // Nodes of earlier releases and agents lack the route or its parameter, and one page has a limit.
+    if (!isConfmanError(error) || !(error.status === 404 || error.code === 'invalid-parameter' || error.code === 'body-too-large'))
+      throw error;
+  }
+  const { key } = options;
+  const own =
+    key === undefined ? client.config.list(namespace, { ...options, limit: 1000 }).all() : ownEntry(client, namespace, key, options);
+  const entries = [await own, await inheritedEntries(client, namespace, options)] as const;
+  return { sources: [...new Set(entries[1].map((entry) => entry.namespace))], entries: entries.toReversed().flat() };
+}
+
+/** @param meta of a list of its entries. Another group than `default` may respond before its node knows of a link */
+export async function hasSources(client: ConfmanClient, namespace: string, meta: AnswerMeta, read: ReadOptions): Promise<boolean> {
+  if (meta.inherits !== undefined || meta.replicas[0]?.group === DEFAULT_GROUP) return meta.inherits !== undefined;
+  return (await readLayers(client, namespace, { ...read, key: '_', restricted: 'omit' })).sources.length > 0;
+}
+
+async function ownEntry(client: ConfmanClient, namespace: string, key: string, read: ReadOptions): Promise<readonly InheritedEntry[]> {
+  try {
+    return [(await client.config.get(namespace, key, read)).data];
   } catch (error) {
     if (isConfmanError(error) && error.status === 404) return [];
     throw error;

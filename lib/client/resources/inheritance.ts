@@ -9,6 +9,8 @@ export interface InheritedOptions extends ReadOptions {
   readonly key?: string | undefined;
   readonly prefix?: string | undefined;
   readonly values?: boolean | undefined;
+  /** Lists every layer, also own and overridden entries. */
+  readonly layers?: boolean | undefined;
 }
 
 /** Methods for values that namespaces inherit. Links are fields of policies. */
@@ -20,8 +22,8 @@ export class Inheritance {
   }
 
   /** Lists the entries that a namespace inherits, including those that it overrides. Their `namespace` is their origin. */
-  async list(namespace: string, { key, prefix, values, ...options }: InheritedOptions = {}): Promise<Answer<InheritedList>> {
-    const path = `${namespacePath(namespace)}/inherited${query({ key, prefix, values })}`;
+  async list(namespace: string, { key, prefix, values, layers, ...options }: InheritedOptions = {}): Promise<Answer<InheritedList>> {
+    const path = `${namespacePath(namespace)}/inherited${query({ key, prefix, values, layers })}`;
     return this.#exchange.call({ kind: 'read', method: 'GET', path, options, cacheable: false });
   }
 

@@ -1,6 +1,6 @@
 /**
  * The layers of a view, resolved: its own namespace, and the sources that it inherits from. Each has its own stream, so they are not atomic
- * together. A deletion therefore stays invisible until the other layers have caught up, in case the key has moved there.
+ * together. A deletion therefore stays invisible until all layers have caught up, in case the key has moved.
  */
 import type { Failure } from '../../contract/instances.ts';
 import type { RejectionReason } from '../../contract/rollouts.ts';
@@ -22,10 +22,18 @@ interface LayersParts extends Omit<LayerParts, 'onChange' | 'onList'> {
   readonly onChange: (changes: readonly EntryChange[]) => void;
 }
 
-/** Deletions that wait for the other layers. */
+/** What has happened to a key since its first deletion. */
+interface Deletion {
+  readonly by: Set<Layer>;
+  rounds: number;
+  /** Whether it was deleted after the start of its last round. */
+  isNew: boolean;
+}
+
+/** Deletions that wait until all layers have caught up. */
 interface Barrier {
-  /** By key, the layer that has deleted it. A change of the links counts as the deletion of a key that cannot exist. */
-  readonly deleted: Map<string, Layer>;
+  /** A change of the links counts as the deletion of a key that cannot exist. */
+  readonly deleted: Map<string, Deletion>;
   readonly waiting: Set<() => void>;
   error: ConfmanError | null;
 }
@@ -200,9 +208,9 @@ export class Layers {
       typeof one === 'string' ? before.filter(({ namespace }) => namespace === one) : this.#open(one),
     );
     for (const layer of before) if (!this.#sources.includes(layer)) layer.close();
-    // The new links may rely on writes to a source that its stream has yet to deliver.
+    // The new links may rely on writes that a stream has yet to deliver, and a key may have moved between the lists of two layers.
     const isOther = before.length !== this.#sources.length || before.some((layer, at) => layer !== this.#sources[at]);
-    if (isOther && before.some((layer) => this.#sources.includes(layer))) this.#hold([`\0${++this.#relinks}`], this.#own);
+    if (isOther && this.#sources.length > 0) this.#hold([`\0${++this.#relinks}`], this.#own);
     for (const layer of this.#sources.filter((one) => !before.includes(one))) {
       if (this.#isLeaving) void layer.candidate.leave();
       void layer.feed.run();
@@ -215,6 +223,7 @@ export class Layers {
     if (this.#shown === null) return this.#parts.onChange(changes);
     // A key that only a withdrawn candidate had does not count, so nothing delays a rollback.
     const isShown = (key: string): boolean =>
+      this.#barrier?.deleted.has(key) === true ||
       [this.#shown, this.published()].every((one) => one?.entries.get(key)?.namespace === layer.namespace);
     const deleted = this.#sources.length === 0 ? [] : changes.filter(({ key, entry }) => entry === null && isShown(key));
     if (deleted.length > 0 && !this.#own.state.head.deleted)
@@ -226,26 +235,38 @@ export class Layers {
     else if (this.#barrier.error !== null) this.#withdraw();
   }
 
-  /** Shows nothing new until the layers other than `by` have caught up. */
+  /** Shows nothing new until all layers have caught up. Even `by` may lag, and have the key again. */
   #hold(keys: readonly string[], by: Layer): void {
     const isFirst = this.#barrier === null;
     this.#barrier ??= { deleted: new Map(), waiting: new Set(), error: null };
-    for (const key of keys) this.#barrier.deleted.set(key, by);
+    for (const key of keys) {
+      const deletion = this.#barrier.deleted.get(key) ?? { by: new Set(), rounds: 0 };
+      this.#barrier.deleted.set(key, Object.assign(deletion, { by: deletion.by.add(by), isNew: true }));
+    }
     if (isFirst) void this.#catchUp(this.#barrier);
   }
 
-  /** Ends, because only the keys that were shown at its start can be deleted, and each is waited for once. */
+  /**
+   * A key that is deleted again during its round may have moved on. If only one layer deletes it, a second round proves that it was really
+   * absent, so the rounds end however often that layer puts and deletes it.
+   */
+  #due({ deleted }: Barrier): readonly Deletion[] {
+    const isAbsent = (key: string): boolean => !this.#all.some(({ state }) => state.entries.has(key));
+    return [...deleted]
+      .filter(([key, { by, rounds, isNew }]) => isNew && (rounds === 0 || (isAbsent(key) && (rounds === 1 || by.size > 1))))
+      .map(([, deletion]) => deletion);
+  }
+
   async #catchUp(barrier: Barrier): Promise<void> {
     const { exchange, closed } = this.#parts;
     const { environment, retry } = exchange;
-    const covered = new Set<string>();
-    for (let failures = 0; covered.size < barrier.deleted.size && !closed.aborted;) {
-      const round = [...barrier.deleted].filter(([key]) => !covered.has(key));
+    for (let [failures, round] = [0, this.#due(barrier)]; round.length > 0 && !closed.aborted; round = this.#due(barrier)) {
+      for (const deletion of round) deletion.isNew = false;
       try {
-        const others = this.#all.filter((layer) => round.some(([, by]) => by !== layer));
-        await this.#each(others, async ({ feed }) => feed.catchUp());
-        for (const [key] of round) covered.add(key);
+        await this.#each(this.#all, async ({ feed }) => feed.catchUp());
+        for (const deletion of round) deletion.rounds += 1;
       } catch (error) {
+        for (const deletion of round) deletion.isNew = true;
         if (isConfmanError(error)) this.#fail(barrier, error);
         await pause(
           environment,

@@ -1,5 +1,6 @@
 /** Resolves the snapshots of layers to one. Pure. */
 import { TokenError, formatToken, mergeTokens, parseToken } from '../../contract/token.ts';
+import type { FullEntry } from '../resources/config.ts';
 import type { Snapshot } from './state.ts';
 
 /** Joins the ids of the rollouts whose candidates a snapshot has at the same time. */
@@ -33,6 +34,21 @@ export function completeUpTo({ layers, token }: Snapshot): string | null {
   return layers === undefined ? token : commonToken(layers.map((layer) => layer.token));
 }
 
+/** The layer that decides about a key, also if it omits the value. */
+export function layerOf(layers: readonly Snapshot[], key: string): Snapshot | undefined {
+  return layers.findLast(({ entries, omitted }) => entries.has(key) || omitted?.has(key) === true);
+}
+
+/** In the order of their layers, which a saved state thereby keeps. */
+function entriesOf(layers: readonly Snapshot[]): Snapshot['entries'] {
+  const resolved = new Map<string, FullEntry>();
+  for (const { entries, omitted = [] } of layers) {
+    for (const key of [...omitted, ...entries.keys()]) resolved.delete(key);
+    for (const [key, entry] of entries) resolved.set(key, entry);
+  }
+  return resolved;
+}
+
 function resolve(own: Snapshot, layers: readonly Snapshot[], rollout?: Snapshot['rollout']): Snapshot {
   const { namespace, deleted, fromCache } = own;
   return {
@@ -40,7 +56,7 @@ function resolve(own: Snapshot, layers: readonly Snapshot[], rollout?: Snapshot[
     deleted,
     fromCache,
     token: coveringToken(layers.map(({ token }) => token)),
-    entries: deleted ? own.entries : new Map(layers.flatMap(({ entries }) => [...entries])),
+    entries: deleted ? own.entries : entriesOf(layers),
     get confirmedAtMs() {
       return Math.min(...layers.map((layer) => (layer.rollout?.published ?? layer).confirmedAtMs));
     },
@@ -69,7 +85,7 @@ export function mergeLayers(sources: readonly Snapshot[], own: Snapshot, before:
 export function isWithoutEffect(layers: readonly Snapshot[], candidate: Snapshot, keys: readonly string[]): boolean {
   const without = layers.map((layer) => (layer === candidate ? (layer.rollout?.published ?? layer) : layer));
   return keys.every((key) => {
-    const [a, b] = [layers, without].map((all) => all.findLast(({ entries }) => entries.has(key))?.entries.get(key));
+    const [a, b] = [layers, without].map((all) => layerOf(all, key)?.entries.get(key));
     return a?.value === b?.value && a?.type === b?.type;
   });
 }

@@ -1,7 +1,8 @@
 /** Reads the snapshot of a namespace from the cluster or from the last known good state, and saves that state. */
 import { namespacePath } from '../../contract/api-paths.ts';
 import { INHERITS_HEADER, formatSources } from '../../contract/inheritance.ts';
-import type { ConsistencyMode } from '../../contract/model.ts';
+import type { ConsistencyMode, Entry } from '../../contract/model.ts';
+import type { InheritedList } from '../../contract/schemas/entries.ts';
 import { type ConfmanError, isConfmanError, staleReplicaError } from '../errors.ts';
 import { acceptsCached, query } from '../request.ts';
 import type { AnswerCache, KeptAnswer } from '../cache.ts';
@@ -10,6 +11,8 @@ import type { Page } from '../listing.ts';
 import type { FullEntry } from '../resources/config.ts';
 import type { Answer, ReadOptions } from '../types.ts';
 import type { Links } from '../watch.ts';
+import { coveringToken } from './merge.ts';
+import { type Origins, hasOrigins, isOneState, lowestOrigins } from './origins.ts';
 import type { Snapshot } from './state.ts';
 
 export interface SourceOptions extends Pick<ReadOptions, 'restricted'> {
@@ -124,8 +127,35 @@ export class SnapshotSource {
     return other.error === null ? other : loaded;
   }
 
-  /** Reads a snapshot from the cluster. */
-  async list(options: ReadOptions, restarts = 0): Promise<Loaded> {
+  /**
+   * Reads a snapshot from the cluster. A key that moves up between the lists of two layers is in neither, so they are compared with the
+   * keys that a node resolves in one request. A key that a later such request lacks has really been deleted.
+   */
+  async list(options: ReadOptions, known?: Origins): Promise<Loaded> {
+    const loaded = await this.#listLayers(options);
+    const layers = loaded.sources?.flatMap((one) => (typeof one === 'string' ? [] : one.loaded.snapshot)) ?? [];
+    if (layers.length === 0) return loaded;
+    layers.push(loaded.snapshot);
+    if (isOneState(layers) || (known !== undefined && hasOrigins(layers, known))) return loaded;
+    const minVersion = coveringToken([options.minVersion ?? null, ...layers.map(({ token }) => token)]) ?? undefined;
+    const { items, token } = await this.#resolvedKeys({ ...options, minVersion });
+    const origins = lowestOrigins(layers, items, known);
+    return hasOrigins(layers, origins) ? loaded : this.list({ ...options, minVersion: token ?? minVersion }, origins);
+  }
+
+  async #resolvedKeys(options: ReadOptions): Promise<{ readonly items: readonly Entry[]; readonly token: string | null }> {
+    const path = `${namespacePath(this.#namespace)}/inherited${query({ prefix: this.#options.prefix, values: false, layers: true })}`;
+    try {
+      const { data, meta } = await this.#exchange.call<InheritedList>({ kind: 'read', method: 'GET', path, options, cacheable: false });
+      return { items: data.items, token: meta.token };
+    } catch (error) {
+      // Nodes of version 0.4.0 lack the parameter.
+      if (isConfmanError(error, 'invalid-parameter')) return { items: [], token: null };
+      throw error;
+    }
+  }
+
+  async #listLayers(options: ReadOptions, restarts = 0): Promise<Loaded> {
     const page = async (cursor?: string): Promise<Answer<Page<FullEntry>>> =>
       this.#exchange.call({
         kind: 'read',
@@ -145,7 +175,7 @@ export class SnapshotSource {
       sources = await this.#listSources(meta.inherits ?? [], meta.token, options);
     } catch (error) {
       const isOvertaken = isConfmanError(error, 'cursor-expired') || isConfmanError(error, 'not-linked');
-      if (restarts < restartsMax && isOvertaken) return this.list(options, restarts + 1);
+      if (restarts < restartsMax && isOvertaken) return this.#listLayers(options, restarts + 1);
       throw error;
     }
     const snapshot = this.#snapshotOf(pages, meta.token, nowMs);
@@ -163,7 +193,7 @@ export class SnapshotSource {
     const sources: (Listed | string)[] = [];
     for (const name of names.toReversed()) {
       const source = new SnapshotSource(this.#exchange, name, { ...this.#options, cache: null }, this.#namespace);
-      sources.unshift(this.#inherits.includes(name) ? name : { source, loaded: await source.list({ ...options, minVersion }) });
+      sources.unshift(this.#inherits.includes(name) ? name : { source, loaded: await source.#listLayers({ ...options, minVersion }) });
     }
     return sources;
   }
@@ -171,7 +201,8 @@ export class SnapshotSource {
   /** Reads a later snapshot, which is empty if the namespace has been deleted. @param links what the stream has said of other sources */
   async relist(signal: AbortSignal, links?: Links): Promise<Loaded> {
     try {
-      return await this.list({ signal, minVersion: links?.token });
+      // A running view catches up all its layers before it shows other links.
+      return await this.#listLayers({ signal, minVersion: links?.token });
     } catch (error) {
       if (!isConfmanError(error, 'namespace-not-found') || error.token === null) throw error;
       const sources = await this.#listSources(links?.inherits ?? this.#inherits, links?.token ?? null, { signal });
@@ -245,12 +276,10 @@ export class SnapshotSource {
   }
 
   #snapshotOf(pages: readonly Page<FullEntry>[], token: string | null, confirmedAtMs: number): Snapshot {
-    const entries = new Map(
-      pages
-        .flatMap(({ items }) => items)
-        .filter(({ restricted }) => restricted !== true)
-        .map((entry) => [entry.key, entry]),
-    );
-    return { namespace: this.#namespace, token, entries, confirmedAtMs, deleted: false, fromCache: false };
+    const items = pages.flatMap((page) => page.items);
+    const entries = new Map(items.filter(({ restricted }) => restricted !== true).map((entry) => [entry.key, entry]));
+    const snapshot = { namespace: this.#namespace, token, entries, confirmedAtMs, deleted: false, fromCache: false };
+    if (entries.size === items.length) return snapshot;
+    return { ...snapshot, omitted: new Set(items.filter(({ restricted }) => restricted === true).map(({ key }) => key)) };
   }
 }

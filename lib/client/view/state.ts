@@ -8,6 +8,8 @@ export interface Snapshot {
   readonly namespace: string;
   readonly token: string | null;
   readonly entries: ReadonlyMap<string, FullEntry>;
+  /** Restricted keys that `entries` leaves out. They still override those of lower layers. */
+  readonly omitted?: ReadonlySet<string> | undefined;
   /** Whether the namespace was deleted and has had no entry since. */
   readonly deleted: boolean;
   /** Whether it was loaded from the last known good state. */
@@ -37,6 +39,18 @@ export function differences(before: Snapshot['entries'], after: Snapshot['entrie
     .filter(
       ({ entry, previous }) => entry?.version !== previous?.version || entry?.value !== previous?.value || entry?.type !== previous?.type,
     );
+}
+
+/** Snapshots share the set, so it is copied if it changes. */
+function omittedAfter(before: Snapshot['omitted'], changes: WatchEvent['changes']): Snapshot['omitted'] {
+  if (!changes.some(({ key, restricted }) => key === null || restricted === true || before?.has(key) === true)) return before;
+  const omitted = new Set(before);
+  for (const { op, key, restricted } of changes) {
+    if (key === null) omitted.clear();
+    else if (op === 'put' && restricted === true) omitted.add(key);
+    else omitted.delete(key);
+  }
+  return omitted;
 }
 
 /** A change costs only its own size: entries are copied when somebody asks for a snapshot. */
@@ -83,6 +97,7 @@ export class NamespaceState {
     const updatedAt = new Date(writtenMs).toISOString();
     const written = { namespace: this.#head.namespace, version, updatedAt, updatedBy: actor, message };
     const applied: EntryChange[] = [];
+    const omitted = omittedAfter(this.#head.omitted, changes);
     for (const { op, key, type, value, revision, restricted } of changes) {
       if (op === 'delete-namespace') {
         for (const previous of this.#entries.values()) applied.push({ key: previous.key, entry: null, previous });
@@ -103,7 +118,7 @@ export class NamespaceState {
     const confirmedAtMs = Math.max(this.#head.confirmedAtMs, Math.min(nowMs, writtenMs));
     const deleted = changes.at(-1)?.op === 'delete-namespace';
     const pacedChanges = (this.#head.pacedChanges ?? 0) + (paced === true ? 1 : 0);
-    this.#head = { ...this.#head, token, confirmedAtMs, fromCache: false, deleted, pacedChanges };
+    this.#head = { ...this.#head, token, confirmedAtMs, fromCache: false, deleted, pacedChanges, omitted };
     this.#snapshot = null;
     this.#changeToken = token;
     return applied;

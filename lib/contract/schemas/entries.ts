@@ -78,12 +78,17 @@ const Masked = z
   .meta({ description: 'Whether a pattern of the source masks or exempts the key. Not set with `from`' });
 
 export const InheritedList = z
-  .object({ items: z.array(Entry.extend({ overrides: Overrides, secret: Masked })), nextCursor: z.null() })
+  .object({
+    items: z.array(Entry.extend({ overrides: Overrides, secret: Masked })),
+    nextCursor: z.null(),
+    sources: z.array(NamespaceName).optional().meta({ description: 'With `layers`: the sources in their order' }),
+  })
   .meta({ id: 'InheritedList' });
 export type InheritedEntry = model.Entry & { readonly overrides?: string[] | undefined; readonly secret?: boolean | undefined };
 export interface InheritedList {
   readonly items: InheritedEntry[];
   readonly nextCursor: null;
+  readonly sources?: string[] | undefined;
 }
 
 export const Resolved = z

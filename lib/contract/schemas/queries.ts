@@ -118,6 +118,7 @@ export const InheritedQuery = z.strictObject({
   key: orNull(KeyName.meta({ description: 'Only this key' })),
   prefix: Prefix,
   values: flag(true, '`false`: without the values'),
+  layers: flag(false, '`true`: the entries of all layers, own and overridden ones included. Of those with the same key, the last one wins'),
 });
 export type InheritedQuery = z.infer<typeof InheritedQuery>;
 

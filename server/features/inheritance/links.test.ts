@@ -122,7 +122,7 @@ test('linking names the clients that would not see inherited values, and the rea
       { namespace: 'search', instances: 0, overrides: ['broker'], reached: false },
       { namespace: 'shop', instances: 1, overrides: [], reached: true },
     ]);
-  expect(modern.get('broker')).toBe('amqp://one');
+  await expect.poll(() => modern.entry('broker')?.value).toBe('amqp://one');
   const owner = client(await keyOf({ role: 'viewer', scope: ['shared'] }));
   expect((await owner.inheritance.reach('shared')).data).toEqual({ consumers: [], hidden: { namespaces: 2, instances: 1 }, missing: [] });
 });

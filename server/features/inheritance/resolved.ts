@@ -11,12 +11,14 @@ import type { Answer } from '../../http/response.ts';
 import { type RouteContext, route } from '../../http/route.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
+import { readLayers } from '../../services/lists/layers.ts';
+import { readLayer } from '../../services/lists/read-layer.ts';
 import { narrowedCaller } from '../../services/reauthorize.ts';
 import { withLinks } from '../../services/rules/links.ts';
 import type { PathWait } from '../../services/streams/path-waits.ts';
 import { type ResolvedDocument, resolvedDocument } from '../entries/resolved-document.ts';
-import { readLayers } from './layers.ts';
 
 const SHARED_BYTES_MAX = 8 * 1024 * 1024;
 
@@ -31,9 +33,16 @@ async function readDocument(
 ): Promise<ReadResult<ResolvedDocument>> {
   requireNamespace(call.principal, 'read', namespace);
   const read = await withLinks(services, call, namespace, async (sources) =>
-    readLayers(services, call, namespace, sources, { prefix: '', values: true }),
+    readLayers(services, call, {
+      consumer: namespace,
+      namespaces: [...sources, namespace],
+      prefix: '',
+      read: async (by, layer) => readLayer(services, by, layer, { prefix: '', values: true }),
+    }),
   );
   const layers = read.data;
+  if (layers.at(-1)?.data.exists !== true)
+    throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
   const cache = shared.get(services) ?? new LRUCache({ maxSize: SHARED_BYTES_MAX, sizeCalculation: ({ body }) => body.length + 1024 });
   shared.set(services, cache);
   const state = [layers.map(({ group, applied, data }) => [group, applied.index, data.namespace]), query.format, query.plain].join();

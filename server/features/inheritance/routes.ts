@@ -8,13 +8,12 @@ import { readAnswer } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { factsOf } from '../../services/lists/fan-out.ts';
-import type { Layer } from '../../services/lists/read-layer.ts';
+import { readLayers } from '../../services/lists/layers.ts';
+import { readLayer } from '../../services/lists/read-layer.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { toEntry } from '../../services/rows.ts';
-import { withLinks } from '../../services/rules/links.ts';
+import { throughLink, withLinks } from '../../services/rules/links.ts';
 import { rolloutRoute } from '../rollouts/runtime.ts';
-import { readSource } from './layers.ts';
 import { reachOf } from './reach.ts';
 import { resolvedRoute } from './resolved.ts';
 
@@ -23,23 +22,22 @@ async function listInherited(services: Services, call: Call, consumer: string, q
   requireNamespace(call.principal, 'read', consumer);
   const filter = { prefix: key ?? query.prefix, values, exact: key !== null };
   return withLinks(services, call, consumer, async (sources) => {
-    const layers: ReadResult<Layer>[] = [];
-    for (const source of from === null ? sources.toReversed() : [from])
-      layers.unshift(await readSource(services, call, { consumer, source }, filter));
-    const entries = layers.map(({ group, data }) => data.rows().map((row) => toEntry(group, row)));
-    const resolved = inKeyOrder(resolveLayers(entries).values()).filter((entry) => entry.key.startsWith(query.prefix));
+    if (from !== null) throughLink(services, call, consumer, from);
+    const read = await readLayers(services, call, {
+      consumer,
+      namespaces: from === null ? [...sources, ...(query.layers ? [consumer] : [])] : [from],
+      prefix: filter.prefix,
+      read: async (by, layer) => readLayer(services, by, layer, filter),
+    });
+    const entries = read.data.map(({ group, data }) => data.rows().map((row) => toEntry(group, row)));
+    const listed = inKeyOrder(query.layers ? entries.flat() : resolveLayers(entries).values());
     // Views read with `from`. They mask nothing, and their entries have to equal those of streams.
-    const items = resolved.map((entry): InheritedEntry =>
-      from === null ? { ...entry, secret: isMarked(services.rules.inForce(entry.namespace), entry.key) ?? undefined } : entry,
-    );
-    const latest = [...new Map(layers.toReversed().map((layer) => [layer.group, layer])).values()];
-    const facts = latest.length === 0 ? await services.reads.ofCluster({ type: 'guard' }, call) : factsOf(latest);
-    return {
-      ...facts,
-      rendered: undefined,
-      restricted: layers.some(({ restricted }) => restricted === true),
-      data: { items, nextCursor: null },
-    };
+    const items = listed
+      .filter((entry) => entry.key.startsWith(query.prefix))
+      .map((entry): InheritedEntry =>
+        from === null ? { ...entry, secret: isMarked(services.rules.inForce(entry.namespace), entry.key) ?? undefined } : entry,
+      );
+    return { ...read, data: { items, nextCursor: null, sources: query.layers ? [...sources] : undefined } };
   });
 }
 

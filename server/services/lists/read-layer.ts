@@ -26,6 +26,12 @@ export interface LayerFilter {
   readonly exact?: boolean;
 }
 
+/** The call for reading a state that is no older than an earlier read of the same group. */
+export function atLeast(call: Call, { group, applied }: Pick<ReadResult<unknown>, 'group' | 'applied'>): Call {
+  const token = [{ history: null, group, term: BigInt(applied.term), index: BigInt(applied.index) }];
+  return { ...call, consistency: { ...call.consistency, mode: 'read-your-writes', token } };
+}
+
 export async function readLayer(
   services: Pick<Services, 'reads'>,
   call: Call,
@@ -44,8 +50,7 @@ export async function readLayer(
   const first = await reads.scan(namespace, { ...query, after: null, asOf: null }, call);
   const pages: ReadResult<AnswerOf<'entries'>>[] = [first];
   const { group, applied } = first;
-  const token = [{ history: null, group, term: BigInt(applied.term), index: BigInt(applied.index) }];
-  const later: Call = { ...call, consistency: { ...call.consistency, mode: 'read-your-writes', token } };
+  const later = atLeast(call, first);
   for (let [page, chars] = [first, 0]; page.data.more; pages.push(page)) {
     for (const { key, value } of page.data.rows) chars += key.length + (value?.length ?? 0);
     if (chars > CHARS_MAX)

@@ -1,7 +1,6 @@
 import { type Resolution, inKeyOrder, resolveLayers } from '../../../../lib/contract/inheritance.ts';
 import type { Entry } from '../../../../lib/contract/model.ts';
-import { DEFAULT_GROUP } from '../../../../lib/contract/token.ts';
-import { inheritedEntries } from '../../inherited.ts';
+import { hasSources, readLayers } from '../../inherited.ts';
 import { flagOption, namespaceArgument, textOption, warnOfOptions } from '../../arguments.ts';
 import { printList } from '../../print-list.ts';
 import { ago, preview } from '../../text-table.ts';
@@ -38,17 +37,16 @@ async function listEntries(run: Run, { client, read, output }: Connection, names
   const options = { ...read, values, restricted: 'omit', prefix: textOption(run, 'prefix') } as const;
   let isLinked = false;
   async function* open(limit: number): AsyncGenerator<Resolution<Entry>> {
-    const own: Entry[] = [];
-    let inherited: readonly Resolution<Entry>[] | undefined;
+    let isFirst = true;
     for await (const { data, meta } of client.config.list(namespace, { ...options, limit }).pages()) {
-      // Another group than `default` may respond before its node knows of a link.
-      const mayInherit = !flagOption(run, 'own') && (meta.inherits !== undefined || meta.replicas[0]?.group !== DEFAULT_GROUP);
-      inherited ??= mayInherit ? await inheritedEntries(client, namespace, options) : [];
-      isLinked = inherited.length > 0;
-      if (isLinked) own.push(...data.items);
-      else yield* data.items;
+      if (isFirst && !flagOption(run, 'own') && (await hasSources(client, namespace, meta, read))) {
+        const { entries } = await readLayers(client, namespace, options);
+        isLinked = entries.some((entry) => entry.namespace !== namespace);
+        return yield* inKeyOrder(resolveLayers([entries]).values());
+      }
+      isFirst = false;
+      yield* data.items;
     }
-    yield* inKeyOrder(resolveLayers([inherited ?? [], own]).values());
   }
   const originOf = ({ namespace: origin, overrides }: Resolution<Pick<Entry, 'namespace'>>): string =>
     origin === namespace ? (overrides === undefined ? '' : `overrides ${overrides[0]}`) : origin;
