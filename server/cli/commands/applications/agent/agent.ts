@@ -118,7 +118,7 @@ export async function agent(run: Run, texts: readonly string[]): Promise<number>
     const service = serviceOfAgent(namespaces);
     const consumer = ['agent', textOption(run, 'service') ?? service, ...targets.map(({ file }) => file)];
     return await withParts(run, { targets, supervision, consumer, service, once: false, reloadsItself: true }, async (parts) => {
-      served.cluster = parts.source;
+      served.follow(parts.source.views);
       const unchecked = [...only];
       if (!supervision.checked && run.options['rollout'] !== false)
         onNotice('without a health check, values count as working once they are fetched: add one such as --health-http');

@@ -78,19 +78,20 @@ export class Consul {
   }
 
   respond(asked: Asked): Reply | Promise<Reply> {
+    const { route } = asked;
     const target = asked.path.slice(CONSUL_PREFIX.length);
     const query = new URLSearchParams(asked.search);
-    if (target === 'kv' || target.startsWith('kv/')) return this.#read(asked, target, query);
+    if (route === 'kv') return this.#read(asked, target, query);
     // The agent counts as the leader, so that a health indicator passes while it serves last known good values.
     const self = `127.0.0.1:${asked.request.socket.localPort ?? 8500}`;
-    if (target === 'status/leader') return jsonReply(self);
-    if (target === 'status/peers') return jsonReply([self]);
-    if (target === 'agent/self')
+    if (route === 'leader') return jsonReply(self);
+    if (route === 'peers') return jsonReply([self]);
+    if (route === 'self')
       return jsonReply({
         Config: { Datacenter: DATACENTER, NodeName: 'agent', Server: false },
         Member: { Name: 'agent', Addr: '127.0.0.1' },
       });
-    if (Object.hasOwn(CATALOG, target)) return this.#catalog(asked, CATALOG[target], readParameters(query));
+    if (route === 'catalog') return this.#catalog(asked, CATALOG[target], readParameters(query));
     throw new ConsulFault(404, "Confman's agent serves reads of /v1/kv only: send writes and transactions to the cluster");
   }
 
@@ -148,7 +149,7 @@ export class Consul {
   async #confirm(namespace: string, gone: AbortSignal): Promise<void> {
     const served = this.#served;
     const deadlineMs = served.waits.nowMs() + MAX_WAIT_MS_DEFAULT;
-    const { view } = await served.reach(namespace, 'linearizable', '0:0', deadlineMs, gone);
+    const view = await served.reach(namespace, 'linearizable', '0:0', deadlineMs, gone);
     while (served.isBehind(view))
       if (!(await served.changed(deadlineMs, gone)))
         throw new ServiceError('read-index-timeout', `the agent has not switched to the latest values of ${namespace}: see its log`);

@@ -13,10 +13,9 @@ import type { Access } from './access.ts';
 import { Consul, textReply } from './consul.ts';
 import { type Asked, type Reply, jsonReply } from './reply.ts';
 import { ProblemAt, Rest } from './rest.ts';
+import { routeOf } from './routes.ts';
 import type { Served } from './served.ts';
 import type { Status } from './status.ts';
-
-const REJECT_PATH = '/agent/reject';
 
 export interface HandlerOptions {
   readonly served: Served;
@@ -69,16 +68,16 @@ function rejection({ search }: Asked, { served, reject }: HandlerOptions): Reply
 export function agentHandler(options: HandlerOptions): RequestListener {
   const { served, status, access, onNotice } = options;
   const [rest, consul] = [new Rest(served, options.omitsRestricted), new Consul(served)];
-  const route = (asked: Asked, isConsul: boolean): Reply | Promise<Reply> => {
-    const { request, path } = asked;
+  const respond = (asked: Asked, isConsul: boolean): Reply | Promise<Reply> => {
+    const { request, path, route } = asked;
     access.checkOrigin(request);
     // As on nodes, probes need no token.
     const isProbe = /^\/(?:health(?:\/ready)?$|v1\/(?:status\/leader$|catalog\/|agent\/(?:services|checks)$))/.test(path);
     if (!isProbe) access.checkToken(request);
-    if (request.method === 'POST' && path === REJECT_PATH) return rejection(asked, options);
+    if (request.method === 'POST' && route === 'reject') return rejection(asked, options);
     if (request.method !== 'GET' && request.method !== 'HEAD')
       throw new ServiceError('method-not-allowed', 'the agent is read-only: send this request to the cluster');
-    return isConsul ? consul.respond(asked) : (status.respond(path) ?? rest.respond(asked));
+    return isConsul ? consul.respond(asked) : (status.respond(route) ?? rest.respond(asked));
   };
   return (request, response) => {
     const [path, search] = splitOnce(withNamesInPath(consulTarget(request)), '?');
@@ -94,7 +93,7 @@ export function agentHandler(options: HandlerOptions): RequestListener {
       finish(failureReply(failure, isConsul, id, rest));
     };
     try {
-      const reply = route({ request, path, search, gone: goneSignal({ raw: response }) }, isConsul);
+      const reply = respond({ request, path, route: routeOf(path), search, gone: goneSignal({ raw: response }) }, isConsul);
       if (reply instanceof Promise) void reply.then(finish).catch(fail);
       else finish(reply);
     } catch (failure) {
@@ -106,7 +105,7 @@ export function agentHandler(options: HandlerOptions): RequestListener {
 /** Serves health and metrics to anybody, and nothing else. */
 export function monitorHandler(status: Status): RequestListener {
   return (request, response) => {
-    const reply = status.respond(splitOnce(request.url ?? '', '?')[0]);
+    const reply = status.respond(routeOf(splitOnce(request.url ?? '', '?')[0]));
     send(request, response, requestIdOf(request), reply ?? textReply(404, 'this port serves /health, /health/ready and /metrics'));
   };
 }

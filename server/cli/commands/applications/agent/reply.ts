@@ -1,10 +1,12 @@
 /** Requests and responses of the agent, apart from their protocols. */
 import type { IncomingMessage } from 'node:http';
+import type { AgentRoute } from './routes.ts';
 import type { State } from './served.ts';
 
 export interface Asked {
   readonly request: IncomingMessage;
   readonly path: string;
+  readonly route: AgentRoute | null;
   /** The query string, without its `?`. */
   readonly search: string;
   /** Returns a signal that aborts when the client leaves. */

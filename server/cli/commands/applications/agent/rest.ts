@@ -15,9 +15,9 @@ import { checkParams, consistencyOf, header, queryOf, restrictedOf } from '../..
 import { JSON_TYPE } from '../../../../http/response.ts';
 import { ServiceError } from '../../../../services/errors.ts';
 import { type Asked, type Reply, markers } from './reply.ts';
+import { AGENT_ROUTES } from './routes.ts';
 import type { Served, State } from './served.ts';
 
-const ROUTE = /^\/api\/v1\/namespaces\/([^/]+)\/(?:(resolved)|config(?:\/([^/]+))?)$/;
 const QUERIES = { entry: { query: GetEntryQuery }, list: { query: ListEntriesQuery }, resolved: { query: ResolvedQuery } } as const;
 const PAGE_CHARS_MAX = 4 * 1024 * 1024;
 /** Number of states for which cursors stay valid. */
@@ -56,7 +56,8 @@ export class Rest {
   readonly #omitsRestricted: boolean;
   readonly #bodies = new WeakMap<FullEntry, string>();
   readonly #documents = new WeakMap<Snapshot, Map<string, ResolvedDocument>>();
-  readonly #paged = new Map<Snapshot, string>();
+  /** The states of first pages, with the ids in their cursors. */
+  readonly #paged = new Map<Snapshot, { readonly id: string; readonly state: State }>();
   #last = { token: '', version: '', group: '' };
 
   constructor(served: Served, omitsRestricted: boolean) {
@@ -66,9 +67,10 @@ export class Rest {
 
   /** @returns no promise unless the read has to wait */
   respond(asked: Asked): Reply | Promise<Reply> {
-    const { request, gone } = asked;
-    const [, first, isResolved, second] = ROUTE.exec(asked.path) ?? [];
-    if (first === undefined) throw notServed('this path, only config, config/KEY and resolved of its namespaces (write shop%2Fprod)');
+    const { request, route, gone } = asked;
+    if (route !== 'entry' && route !== 'list' && route !== 'resolved')
+      throw notServed('this path, only config, config/KEY and resolved of its namespaces (write shop%2Fprod)');
+    const [, first = '', second] = AGENT_ROUTES[route].exec(asked.path) ?? [];
     const [namespace, key] = [decoded(first), second === undefined ? undefined : decoded(second)];
     const raw = parseQueryString(asked.search);
     const consistency = consistencyOf(request, raw);
@@ -78,8 +80,8 @@ export class Rest {
     if (consistency.node !== null) throw notServed('reads at a given node');
     if (restrictedOf(request) !== undefined && !this.#omitsRestricted)
       throw new ParameterFault('X-Confman-Restricted', 'the agent cannot omit values for one request: start it with --skip-restricted');
-    if (isResolved !== undefined) return this.#resolved(asked, namespace, consistency, queryOf(QUERIES.resolved, raw) as ResolvedQuery);
-    const query = queryOf(key === undefined ? QUERIES.list : QUERIES.entry, raw) as ListEntriesQuery & GetEntryQuery;
+    if (route === 'resolved') return this.#resolved(asked, namespace, consistency, queryOf(QUERIES.resolved, raw) as ResolvedQuery);
+    const query = queryOf(QUERIES[route], raw) as ListEntriesQuery & GetEntryQuery;
     if ((key === undefined ? query.at : query.revision) !== null) throw notServed('earlier revisions');
     if (key !== undefined && !this.#served.includes(key)) throw notServed(`${key}, which --only leaves out`);
     const reply = (state: State): Reply => (key === undefined ? this.#list(asked, state, query) : this.#entry(asked, state, key));
@@ -137,9 +139,10 @@ export class Rest {
     return { status: 200, headers, body };
   }
 
-  #list({ request }: Asked, state: State, { prefix, values, limit, cursor }: ListEntriesQuery): Reply {
-    const question = hash('sha256', JSON.stringify([state.snapshot.namespace, prefix, values]), 'base64url').slice(0, 16);
-    const { snapshot, after } = cursor === null ? { snapshot: state.snapshot, after: '' } : this.#resume(cursor, question);
+  #list({ request }: Asked, latest: State, { prefix, values, limit, cursor }: ListEntriesQuery): Reply {
+    const question = hash('sha256', JSON.stringify([latest.snapshot.namespace, prefix, values]), 'base64url').slice(0, 16);
+    const { state, after } = cursor === null ? { state: latest, after: '' } : this.#resume(cursor, question, latest);
+    const { snapshot } = state;
     const isLater = (key: string, than: string): boolean => than === '' || Buffer.compare(Buffer.from(key), Buffer.from(than)) > 0;
     const { entries } = this.#served.table(snapshot);
     const items: string[] = [];
@@ -154,28 +157,28 @@ export class Rest {
     }
     if (values && request.method === 'GET')
       this.#served.delivery.gotPrefix(snapshot, prefix, (key) => isLater(key, after) && !(more && isLater(key, last)));
-    const next = more ? Buffer.from([question, this.#idOf(snapshot), last].join('\n')).toString('base64url') : null;
-    const headers = [...this.#headers({ ...state, snapshot }), 'content-type', JSON_TYPE];
+    const next = more ? Buffer.from([question, this.#idOf(state), last].join('\n')).toString('base64url') : null;
+    const headers = [...this.#headers(state), 'content-type', JSON_TYPE];
     return { status: 200, headers, body: `{"items":[${items.join()}],"nextCursor":${JSON.stringify(next)}}` };
   }
 
-  #idOf(snapshot: Snapshot): string {
-    const id = this.#paged.get(snapshot) ?? randomUUID();
-    this.#paged.set(snapshot, id);
+  #idOf(state: State): string {
+    const id = this.#paged.get(state.snapshot)?.id ?? randomUUID();
+    this.#paged.set(state.snapshot, { id, state });
     for (const oldest of this.#paged.keys()) if (this.#paged.size > PAGED_MAX) this.#paged.delete(oldest);
     return id;
   }
 
-  /** Later pages show the state of the first one. */
-  #resume(cursor: string, question: string): { readonly snapshot: Snapshot; readonly after: string } {
+  /** Later pages show the state of the first one. Once that is outdated, they have its token and are marked stale. */
+  #resume(cursor: string, question: string, latest: State): { readonly state: State; readonly after: string } {
     const [asked, id, after] = Buffer.from(cursor, 'base64url').toString().split('\n');
     const detail = 'this cursor was not made by this agent for this list and these filters: start again without it';
     if (asked !== question || after === undefined)
       throw new ServiceError('invalid-cursor', detail, { errors: [{ parameter: 'cursor', detail }] });
-    const [snapshot] = [...this.#paged].find(([, known]) => known === id) ?? [];
-    if (snapshot === undefined)
-      throw new ServiceError('cursor-expired', 'the state of this cursor is no longer kept: start again without it');
-    return { snapshot, after };
+    const first = [...this.#paged.values()].find((known) => known.id === id)?.state;
+    if (first === undefined) throw new ServiceError('cursor-expired', 'the state of this cursor is no longer kept: start again without it');
+    if (first.snapshot === latest.snapshot) return { state: latest, after };
+    return { state: { ...first, mode: 'eventual', staleMs: this.#served.ageMs(first.snapshot) }, after };
   }
 
   async #resolved({ request, gone }: Asked, namespace: string, consistency: ConsistencyRequest, query: ResolvedQuery): Promise<Reply> {

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { type ConfmanError, isConfmanError } from '../../../../../lib/client/errors.ts';
 import type { FullEntry } from '../../../../../lib/client/resources/config.ts';
 import { includes } from '../../../../../lib/client/view/freshness.ts';
-import { completeUpTo } from '../../../../../lib/client/view/merge.ts';
+import { ID_SEPARATOR, completeUpTo } from '../../../../../lib/client/view/merge.ts';
 import type { Snapshot } from '../../../../../lib/client/view/state.ts';
 import type { View } from '../../../../../lib/client/view/view.ts';
 import { MAX_WAIT_MS_DEFAULT } from '../../../../../lib/contract/headers.ts';
@@ -39,11 +39,19 @@ interface Table {
   readonly digest: string;
 }
 
-export interface Cluster {
-  readonly views: ReadonlyMap<string, View>;
+const publishedOf = (snapshot: Snapshot): Snapshot => snapshot.rollout?.published ?? snapshot;
+
+/** Whether a snapshot has a candidate that the view has dropped. A rollback changes no published entry, so only this shows it. */
+function isWithdrawn({ rollout }: Snapshot, view: View): boolean {
+  if (rollout === undefined) return false;
+  const offered = view.snapshot().rollout?.id.split(ID_SEPARATOR) ?? [];
+  return rollout.id.split(ID_SEPARATOR).some((id) => !offered.includes(id));
 }
 
-const publishedOf = (snapshot: Snapshot): Snapshot => snapshot.rollout?.published ?? snapshot;
+/** Whether a state is known to meet the requirement of its read without the cluster. */
+function satisfies({ snapshot, mode, completeUpTo: reached }: State, token: string): boolean {
+  return !snapshot.fromCache && mode !== 'linearizable' && includes(reached, token);
+}
 
 export class Served {
   readonly waits = new Waits(WAITERS_MAX, () => performance.now());
@@ -51,18 +59,34 @@ export class Served {
   /** Whether a key is served. */
   readonly includes: (key: string) => boolean;
   readonly delivery: Delivery;
-  cluster: Cluster | null = null;
+  views: ReadonlyMap<string, View> = new Map();
   /** One snapshot for each namespace; empty until the first switch. */
   snapshots: readonly Snapshot[] = [];
   readonly #tables = new WeakMap<Snapshot, Table>();
-  /** The last token under which a published state was served. It can be later than the token of the state's last change. */
+  /** The last token under which a snapshot was current. It can be later than the token of its last change. */
   readonly #tokens = new WeakMap<Snapshot, Pick<State, 'token' | 'completeUpTo'>>();
+  /** When a withdrawn candidate was last confirmed. The cluster keeps confirming the published entries beneath it. */
+  readonly #withdrawnAtMs = new WeakMap<Snapshot, number>();
   readonly #alarms = new Set<Alarm>();
 
   constructor(namespaces: readonly string[], isIncluded: (key: string) => boolean, fetchMs: number) {
     this.namespaces = namespaces;
     this.includes = isIncluded;
     this.delivery = new Delivery(isIncluded, fetchMs);
+  }
+
+  follow(views: ReadonlyMap<string, View>): void {
+    this.views = views;
+    for (const [namespace, view] of views)
+      view.onChange(() => {
+        const snapshot = this.#of(namespace);
+        if (snapshot !== undefined && isWithdrawn(snapshot, view) && !this.#withdrawnAtMs.has(snapshot))
+          this.#withdrawnAtMs.set(snapshot, publishedOf(snapshot).confirmedAtMs);
+      });
+  }
+
+  #of(namespace: string): Snapshot | undefined {
+    return this.snapshots.find((one) => one.namespace === namespace);
   }
 
   show(snapshots: readonly Snapshot[]): void {
@@ -86,25 +110,28 @@ export class Served {
     return table;
   }
 
-  /** Whether the view has published values that are not served. */
+  /** Whether the view has published values that are not served, or has dropped the candidate that is. */
   isBehind(view: View): boolean {
-    const latest = publishedOf(view.snapshot());
-    return !this.snapshots.some((snapshot) => publishedOf(snapshot) === latest);
+    const snapshot = this.#of(view.namespace);
+    return snapshot === undefined || publishedOf(snapshot) !== publishedOf(view.snapshot()) || isWithdrawn(snapshot, view);
   }
 
   /** What a read without a requirement gets; null until the namespace is loaded. */
   now(namespace: string, mode: ConsistencyMode = 'eventual'): State | null {
-    const snapshot = this.snapshots.find((one) => one.namespace === namespace);
-    const view = this.cluster?.views.get(namespace);
+    const [snapshot, view] = [this.#of(namespace), this.views.get(namespace)];
     if (snapshot === undefined || view === undefined) return null;
-    const published = publishedOf(snapshot);
     if (this.isBehind(view)) {
-      const tokens = this.#tokens.get(published) ?? { token: snapshot.token, completeUpTo: completeUpTo(snapshot) };
-      return { snapshot, ...tokens, staleMs: Math.max(0, Date.now() - published.confirmedAtMs), mode };
+      const tokens = this.#tokens.get(snapshot) ?? { token: snapshot.token, completeUpTo: completeUpTo(snapshot) };
+      return { snapshot, ...tokens, staleMs: this.ageMs(snapshot), mode };
     }
     const tokens = { token: view.token, completeUpTo: view.completeUpTo };
-    this.#tokens.set(published, tokens);
+    this.#tokens.set(snapshot, tokens);
     return { snapshot, ...tokens, staleMs: view.stale ? view.ageMs : null, mode };
+  }
+
+  /** Time since the cluster confirmed a snapshot. */
+  ageMs(snapshot: Snapshot): number {
+    return Math.max(0, Date.now() - (this.#withdrawnAtMs.get(snapshot) ?? publishedOf(snapshot).confirmedAtMs));
   }
 
   /**
@@ -116,8 +143,7 @@ export class Served {
     const mode = selectMode({ asked: consistency.mode, constrained: consistency.token.length > 0, defaultMode: 'eventual' });
     const state = this.now(namespace, mode);
     const token = mode === 'eventual' ? null : formatToken(consistency.token);
-    const isVerified = state?.snapshot.fromCache === false && mode !== 'linearizable';
-    if (state !== null && (token === null || (isVerified && includes(state.completeUpTo, token)))) return state;
+    if (state !== null && (token === null || satisfies(state, token))) return state;
     const maxWaitMs = consistency.maxWaitMs ?? MAX_WAIT_MS_DEFAULT;
     checkWait(mode, maxWaitMs);
     return this.#wait(namespace, mode, token, this.waits.nowMs() + maxWaitMs, gone());
@@ -126,12 +152,11 @@ export class Served {
   async #wait(namespace: string, mode: ConsistencyMode, demanded: string | null, deadlineMs: number, gone: AbortSignal): Promise<State> {
     const loaded = await this.loaded(namespace, deadlineMs, gone);
     if (demanded === null) return loaded;
-    const { token, view } = await this.reach(namespace, mode, demanded, deadlineMs, gone);
+    const view = await this.reach(namespace, mode, demanded, deadlineMs, gone);
     const state = this.now(namespace, mode) ?? loaded;
     const latest = view.snapshot();
     if (latest.deleted && latest.rollout === undefined) throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`);
-    const isComparable = !state.snapshot.fromCache && (mode !== 'linearizable' || latest.layers === undefined);
-    if (!this.isBehind(view) || (isComparable && includes(state.completeUpTo, token))) return state;
+    if (!this.isBehind(view) || satisfies(state, demanded)) return state;
     // A candidate is served only once the supervisor has switched to it.
     const snapshot = latest.rollout?.id === state.snapshot.rollout?.id ? latest : publishedOf(latest);
     return { snapshot, token: view.token, completeUpTo: view.completeUpTo, staleMs: view.stale ? view.ageMs : null, mode };
@@ -146,15 +171,9 @@ export class Served {
     }
   }
 
-  /** Waits until the view has a version, or with `linearizable` the latest one. @returns the version that it has reached for that */
-  async reach(
-    namespace: string,
-    mode: ConsistencyMode,
-    demanded: string,
-    deadlineMs: number,
-    gone: AbortSignal,
-  ): Promise<{ readonly token: string; readonly view: View }> {
-    const view = this.cluster?.views.get(namespace);
+  /** Waits until the view has a version, or with `linearizable` the latest one. */
+  async reach(namespace: string, mode: ConsistencyMode, demanded: string, deadlineMs: number, gone: AbortSignal): Promise<View> {
+    const view = this.views.get(namespace);
     if (view === undefined) throw new ServiceError('node-not-ready', 'the agent is starting');
     const ends = this.waits.signal(gone);
     const limits = (): { signal: AbortSignal; timeoutMs: number } => ({
@@ -164,9 +183,8 @@ export class Served {
     return this.waits
       .counted(async () => {
         await view.atLeast(demanded, limits());
-        if (mode !== 'linearizable') return { token: demanded, view };
-        await view.catchUp(limits());
-        return { token: view.token ?? demanded, view };
+        if (mode === 'linearizable') await view.catchUp(limits());
+        return view;
       })
       .catch((error: unknown) => {
         this.waits.throwIfEnded(gone);

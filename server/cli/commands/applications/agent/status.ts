@@ -1,10 +1,11 @@
 /** Health and Prometheus metrics of the agent. They contain no keys or values. */
 import { jsonReply, type Reply } from './reply.ts';
+import type { AgentRoute } from './routes.ts';
 import type { Served } from './served.ts';
 
 interface NamespaceStatus {
   readonly namespace: string;
-  /** `behind`: newer values wait for a permit, are held back or have failed. `refused`: the cluster has withdrawn access. */
+  /** `behind`: newer values or a rollback wait for a permit, are held back or have failed. `refused`: the cluster has withdrawn access. */
   readonly state: 'loading' | 'current' | 'behind' | 'unavailable' | 'refused';
   readonly ageSeconds: number | null;
   /** Code of the error that keeps updates away. */
@@ -27,25 +28,25 @@ export class Status {
     counts.set(status, (counts.get(status) ?? 0) + 1);
   }
 
-  /** @returns null for any other path */
-  respond(path: string): Reply | null {
-    if (path === '/metrics') return { status: 200, headers: ['content-type', 'text/plain; version=0.0.4'], body: this.#metrics() };
-    if (path !== '/health' && path !== '/health/ready') return null;
+  /** @returns null for any other route */
+  respond(route: AgentRoute | null): Reply | null {
+    if (route === 'metrics') return { status: 200, headers: ['content-type', 'text/plain; version=0.0.4'], body: this.#metrics() };
+    if (route !== 'health' && route !== 'ready') return null;
     const namespaces = this.#namespaces();
     const isLoading = namespaces.some(({ state }) => state === 'loading');
     const isDegraded = namespaces.some(({ state }) => state !== 'current');
     const status = isLoading ? 'loading' : this.isDraining ? 'draining' : isDegraded ? 'degraded' : 'ready';
     // An outage or withdrawn access fails no probe, because the application still gets its values.
-    return jsonReply({ status, namespaces }, path === '/health/ready' && isLoading ? 503 : 200);
+    return jsonReply({ status, namespaces }, route === 'ready' && isLoading ? 503 : 200);
   }
 
   #namespaces(): readonly NamespaceStatus[] {
     const served = this.#served;
     return served.namespaces.map((namespace) => {
-      const [now, view] = [served.now(namespace), served.cluster?.views.get(namespace)];
+      const [now, view] = [served.now(namespace), served.views.get(namespace)];
       if (now === null || view === undefined) return { namespace, state: 'loading', ageSeconds: null, error: null, rollout: null };
       const { error } = view;
-      const state = error === null ? (served.isBehind(view) ? 'behind' : 'current') : error.retryable ? 'unavailable' : 'refused';
+      const state = error === null ? (now.staleMs === null ? 'current' : 'behind') : error.retryable ? 'unavailable' : 'refused';
       const ageSeconds = Math.round(now.staleMs ?? view.ageMs) / 1000;
       return { namespace, state, ageSeconds, error: error?.code ?? null, rollout: now.snapshot.rollout?.id ?? null };
     });
