@@ -8,7 +8,7 @@ import type { Grant, Principal } from './principal.ts';
 import type { RuleTable } from './rule-table.ts';
 import { hashSecret, isBackupOnly, isKeySecret, sameHash } from './secret.ts';
 import { cookieValue, sessionCookieName } from './session-cookie.ts';
-import type { SessionSealer } from './session-cookie.ts';
+import type { SessionClaims, SessionSealer } from './session-cookie.ts';
 import { isToken } from './workload-tokens.ts';
 import type { VerifiedToken, WorkloadTokens } from './workload-tokens.ts';
 
@@ -38,14 +38,18 @@ export type Settled =
   /** The signing keys of the token's issuer cannot be fetched, so the token may well be valid. */
   | { readonly kind: 'issuer-unavailable'; readonly detail: string }
   /** The cluster is being formed and this node has no keys yet, so it cannot judge any credentials. */
-  | { readonly kind: 'unseeded'; readonly detail: string };
-
-export type Authentication =
-  | Settled
-  /** The signature of a token has to be checked first, which takes a moment. */
-  | { readonly kind: 'unverified'; readonly verify: () => Promise<Settled> }
+  | { readonly kind: 'unseeded'; readonly detail: string }
   /** The session began on another node, and this node has not applied the sign-in yet. */
-  | { readonly kind: 'late'; readonly index: number; readonly detail: string };
+  | { readonly kind: 'late'; readonly detail: string };
+
+/** `unverified`: the signature of a token has to be checked first, which takes a moment. */
+export type Authentication = Settled | { readonly kind: 'unverified'; readonly verify: () => Promise<Settled> };
+
+/** What a request has proven about its caller without the replicated state. It has no secret, so it can be sent to another node. */
+export type Claim =
+  | { readonly kind: 'key'; readonly hash: string }
+  | ({ readonly kind: 'session' } & SessionClaims)
+  | ({ readonly kind: 'token' } & VerifiedToken);
 
 export interface AuthenticatorOptions {
   readonly keys: KeyTable;
@@ -62,6 +66,7 @@ export interface AuthenticatorOptions {
 }
 
 const SECRET_CHARS_MAX = 300;
+const UNKNOWN_KEY = { kind: 'invalid', detail: 'this API key is unknown, revoked or expired' } as const;
 const OVER = { kind: 'invalid', detail: 'this session has ended: sign in again' } as const;
 
 export class Authenticator {
@@ -95,17 +100,36 @@ export class Authenticator {
     return this.#byKey(this.#lastKey(secret, undefined));
   }
 
+  /** @returns null if the credentials are invalid whatever the state is */
+  claimOf(credentials: Credentials): Claim | null {
+    const secret = shownSecret(credentials);
+    if (typeof secret === 'object') return null;
+    if (secret === undefined) {
+      const claims = this.#sessionOf(credentials.cookie);
+      return 'kind' in claims ? null : { ...claims, kind: 'session' };
+    }
+    const hash = hashSecret(secret);
+    const token = isToken(secret) ? this.#options.tokens.known(hash) : null;
+    return token === null ? (isWellFormed(secret) ? { kind: 'key', hash } : null) : { ...token, kind: 'token' };
+  }
+
+  resolve(claim: Claim): Settled {
+    if (claim.kind === 'key') return this.#byHash({ hash: claim.hash, row: null });
+    return claim.kind === 'token' ? this.#byVerified(claim) : this.#bySessionClaims(claim);
+  }
+
   #byKey(key: LastKey): Settled {
-    const { secret } = key;
-    const unknown = { kind: 'invalid', detail: 'this API key is unknown, revoked or expired' } as const;
-    if (!isKeySecret(secret) || secret.length > SECRET_CHARS_MAX) return unknown;
+    return isWellFormed(key.secret) ? this.#byHash(key) : UNKNOWN_KEY;
+  }
+
+  #byHash(key: Pick<LastKey, 'hash' | 'row'>): Settled {
     const { row, applied } = this.#options.keys.bySecretHash(key.hash);
     if (row === null && !this.#options.keys.seeded()) {
       return { kind: 'unseeded', detail: 'the cluster is being formed, and this node has no API keys yet: try again in a moment' };
     }
-    if (row === null || (row !== key.row && !sameHash(row.secretHash, key.hash))) return unknown;
+    if (row === null || (row !== key.row && !sameHash(row.secretHash, key.hash))) return UNKNOWN_KEY;
     key.row = row;
-    if (!this.#inForce(row)) return unknown;
+    if (!this.#inForce(row)) return UNKNOWN_KEY;
     this.#options.used(row.id);
     return this.#holderOf(row, 'bearer', expiryOf(row), applied);
   }
@@ -115,6 +139,8 @@ export class Authenticator {
     const { keyId, via, expiresAtMs, vouched, by } = principal;
     if (expiresAtMs !== null && expiresAtMs <= this.#options.nowMs()) return null;
     if (principal.isTrusted?.() === false) return null;
+    // The node that has authenticated the caller knew more than this one does.
+    if (principal.authenticatedIndex !== undefined && this.#options.applied().index < principal.authenticatedIndex) return principal;
     if (vouched !== undefined) return allowed(principal, this.#options.rules.grants(vouched.issuer, vouched.claims));
     if (by !== undefined && 'signedInIndex' in by) {
       const found = this.#options.people.inSession(keyId, by.signedInIndex);
@@ -173,7 +199,12 @@ export class Authenticator {
     return this.#admit(who, this.#options.rules.grants(issuer, claims), this.#options.applied());
   }
 
-  #byCookie(header: string | undefined): Authentication {
+  #byCookie(header: string | undefined): Settled {
+    const claims = this.#sessionOf(header);
+    return 'kind' in claims ? claims : this.#bySessionClaims(claims);
+  }
+
+  #sessionOf(header: string | undefined): SessionClaims | Settled {
     const clusterId = this.#options.clusterId();
     const name = clusterId === null ? null : sessionCookieName(clusterId);
     const value = name === null ? null : cookieValue(header, name);
@@ -181,8 +212,10 @@ export class Authenticator {
       return { kind: 'missing', detail: 'send an API key as "Authorization: Bearer confman_…" or "X-Api-Key: confman_…", or sign in' };
     }
     const claims = this.#options.sealer.open(name, value);
-    if (claims === null || claims.expiresAtMs <= this.#options.nowMs()) return OVER;
-    const { keyId, expiresAtMs, signedInIndex } = claims;
+    return claims === null || claims.expiresAtMs <= this.#options.nowMs() ? OVER : claims;
+  }
+
+  #bySessionClaims({ keyId, expiresAtMs, signedInIndex }: SessionClaims): Settled {
     if (signedInIndex !== undefined) return this.#bySession(keyId, signedInIndex, expiresAtMs);
     const { row, applied } = this.#options.keys.byId(keyId);
     if (row === null || !this.#inForce(row)) return OVER;
@@ -190,13 +223,12 @@ export class Authenticator {
     return this.#holderOf(row, 'cookie', Math.min(expiresAtMs, expiryOf(row) ?? Infinity), applied);
   }
 
-  #bySession(person: string, signedInIndex: number, expiresAtMs: number): Authentication {
+  #bySession(person: string, signedInIndex: number, expiresAtMs: number): Settled {
     const applied = this.#options.applied();
-    if (applied.index < signedInIndex)
-      return { kind: 'late', index: signedInIndex, detail: 'this node does not know of the sign-in yet: try again in a moment' };
+    if (applied.index < signedInIndex) return { kind: 'late', detail: 'this node does not know of the sign-in yet: try again in a moment' };
     const found = this.#options.people.inSession(person, signedInIndex);
     if (found === null) return OVER;
-    const who = { keyId: person, name: found.name, via: 'cookie', expiresAtMs, by: { signedInIndex } } as const;
+    const who = { keyId: person, name: found.name, issuer: found.issuer, via: 'cookie', expiresAtMs, by: { signedInIndex } } as const;
     return this.#admit(who, this.#grantsOf(found), applied);
   }
 
@@ -207,8 +239,10 @@ export class Authenticator {
   }
 }
 
+const isWellFormed = (secret: string): boolean => isKeySecret(secret) && secret.length <= SECRET_CHARS_MAX;
+
 /** Returns the secret that a request carries; undefined if there is none. */
-export function shownSecret({ authorization, apiKey }: Omit<Credentials, 'cookie'>): string | undefined | Authentication {
+function shownSecret({ authorization, apiKey }: Omit<Credentials, 'cookie'>): string | undefined | Settled {
   let bearer: string | undefined;
   if (authorization !== undefined) {
     bearer = /^bearer +(\S+)$/i.exec(authorization)?.[1];

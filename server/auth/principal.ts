@@ -30,8 +30,14 @@ export interface Principal {
   readonly isTrusted?: (() => boolean) | undefined;
   /** Whether this is an API key that may only download backups. */
   readonly backupOnly?: boolean | undefined;
-  /** In a relayed request, the index of `default` that the relaying node had applied. */
+  /** If another node has authenticated the caller, the index of `default` that it had applied. */
   readonly authenticatedIndex?: number | undefined;
+  /** If the leader has authenticated the caller for a node that is behind, the epoch of its rules. */
+  readonly rulesEpoch?: number | undefined;
+  /** Whether the node itself acts in this name, so that there is no credential to check. */
+  readonly isImpersonated?: true | undefined;
+  /** Issuer at which a user began this session. */
+  readonly issuer?: string | undefined;
   /** What a person uses: a session that began with the sign-in at this log index, or one of their keys. */
   readonly by?: { readonly signedInIndex: number } | { readonly key: string } | undefined;
   /** Time at which the key, token or session ends, in milliseconds; null for never. */

@@ -36,7 +36,7 @@ import { ValueValidator } from '../services/values/validator.ts';
 import type { ValueThread } from '../services/values/validator.ts';
 import { addConsulRoutes } from './consul/routes.ts';
 import { consulTarget } from './consul/target.ts';
-import { KeyCatchUp } from '../http/key-catch-up.ts';
+import { AUTHENTICATE_METHOD, LateCredentials } from '../services/late-credentials.ts';
 import { openapiDocument } from './api-reference/openapi.ts';
 import type { AnyRoute } from '../http/route.ts';
 import { routeTable, type FeatureRuntime } from './route-table.ts';
@@ -175,6 +175,7 @@ function runtimeOf(
     sources,
     accessRules,
     refresh: (principal) => authenticator.refresh(principal),
+    lateCredentials: new LateCredentials(access, authenticator),
     values,
     types: new TypeGuess(),
     version,
@@ -187,7 +188,6 @@ function runtimeOf(
     services,
     settings,
     authenticator,
-    lateKeys: new KeyCatchUp(engine),
     sessions: { authenticator, sealer, limit: new SignInLimit(), links: new SignInLinks(), sessionMs: settings.sessionMs },
     people: {
       provider: settings.oidc === null ? null : lazyProvider(settings.oidc, tickMs),
@@ -206,7 +206,7 @@ function runtimeOf(
     headers,
     logger: options.logger,
     relayed: new Map(),
-    nodeMethods: new Map([[CENSUS_METHOD, (body) => services.instances.respond(body)], ...restarts.methods]),
+    nodeMethods: nodeMethodsOf(services),
     rollouts: stagedPublisher(services),
     stopping,
     takeStream: streamLimit(settings.streamsMax),
@@ -215,6 +215,14 @@ function runtimeOf(
       return openapi;
     },
   };
+}
+
+function nodeMethodsOf({ instances, lateCredentials, restarts }: RolloutServices): ApiRuntime['nodeMethods'] {
+  return new Map([
+    [CENSUS_METHOD, (body) => instances.respond(body)],
+    [AUTHENTICATE_METHOD, (body) => lateCredentials.respond(body)],
+    ...restarts.methods,
+  ]);
 }
 
 function metricsOf({ certificateExpiries }: ApiOptions, services: RolloutServices, pathWaits: PathWaits): ApiMetrics {

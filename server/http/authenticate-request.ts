@@ -1,8 +1,8 @@
 /** Authenticates each request before its body is read. Every route needs an API key, token or session unless it is declared open. */
 import type { RelayAnswer, RelayRequest } from '../engine/types.ts';
 import { isOwnOrigin } from '../auth/origin.ts';
-import { shownSecret } from '../auth/authenticate.ts';
-import type { Authentication } from '../auth/authenticate.ts';
+import type { ConsistencyRequest } from '../consistency/request.ts';
+import type { Authentication, Credentials, Settled } from '../auth/authenticate.ts';
 import { hasRight } from '../auth/principal.ts';
 import type { Right } from '../auth/principal.ts';
 import { CLUSTER_GROUP } from '../services/routing/placement.ts';
@@ -17,7 +17,7 @@ import { consistencyOf, goneSignal, header } from './request-context.ts';
 import type { Caller } from './request-context.ts';
 import { sendProblem } from './respond.ts';
 import type { ApiRuntime } from './runtime.ts';
-import { narrowedCaller } from '../services/reauthorize.ts';
+import { changedCaller } from '../services/reauthorize.ts';
 
 declare module 'fastify' {
   interface FastifyRequest {
@@ -35,9 +35,6 @@ declare module 'fastify' {
     relay: (request: RelayRequest) => Promise<RelayAnswer>;
   }
 }
-
-/** Longest wait for a sign-in that happened on another node. */
-const SIGN_IN_WAIT_MS = 5_000;
 
 const MONITORING: ReadonlySet<string> = new Set(['/metrics', '/api/v1/cluster', '/api/v1/lab']);
 
@@ -74,20 +71,36 @@ function requireCurrentAccess({ services: { engine, settings } }: ApiRuntime, { 
 
 /** Lets the caller in: at once as a rule, or when the returned promise resolves. Throws or rejects with the reason for a refusal. */
 function admit(api: ApiRuntime, request: ApiRequest, reply: ApiReply, right: Right): Promise<void> | null {
-  const enter = (found?: Authentication): void => {
-    request.caller = callerOf(api, request, found);
-    if (request.caller.principal.backupOnly === true) requireBackupRoute(request);
-    else if (!hasRight(request.caller.principal.role, right)) requireRight(request.caller.principal, right);
-  };
-  try {
-    enter();
-    return null;
-  } catch (error) {
-    if (error instanceof Unsettled) return settled(error, reply, enter);
-    const waited = error instanceof ServiceError && error.code === 'unauthenticated' ? lateKey(api, request, reply) : null;
-    if (waited === null) throw error;
-    return again(waited, enter, error);
-  }
+  const rulesEpoch = api.services.rules.epoch();
+  if (request.raw.headers[RELAY_HEADER] !== undefined) return enter(request, relayedCaller(api, request, rulesEpoch), right);
+  const found = api.authenticator.authenticate(credentialsOf(request));
+  if (found.kind === 'known' && hasRight(found.principal.role, right))
+    return enter(request, callerOf(api, request, found, rulesEpoch), right);
+  return authenticateLate(api, request, reply, right, found).then(
+    (late) => void enter(request, callerOf(api, request, late, rulesEpoch), right),
+  );
+}
+
+/** Verifies a token, and refuses a caller only by the latest state that this node knows of. */
+async function authenticateLate(
+  api: ApiRuntime,
+  request: ApiRequest,
+  reply: ApiReply,
+  right: Right,
+  first: Authentication,
+): Promise<Settled> {
+  const found = first.kind === 'unverified' ? await first.verify() : first;
+  if (found.kind === 'known' && hasRight(found.principal.role, right)) return found;
+  const [claim, consistency] = [api.authenticator.claimOf(credentialsOf(request)), wellFormedConsistency(request)];
+  if (claim === null || consistency === null) return found;
+  return (await api.services.lateCredentials.retry(claim, { consistency, address: request.ip, gone: goneSignal(reply) })) ?? found;
+}
+
+function enter(request: ApiRequest, caller: Caller, right: Right): null {
+  request.caller = caller;
+  if (caller.principal.backupOnly === true) requireBackupRoute(request);
+  else requireRight(caller.principal, right);
+  return null;
 }
 
 function requireBackupRoute({ method, routeOptions }: ApiRequest): void {
@@ -95,54 +108,21 @@ function requireBackupRoute({ method, routeOptions }: ApiRequest): void {
   throw new ServiceError('forbidden', 'this is a backup-only key: it allows nothing but POST /api/v1/backup');
 }
 
-/** The caller is not known yet: a signature has to be verified, or a sign-in to be applied first. */
-class Unsettled extends Error {
-  readonly found: Extract<Authentication, { readonly kind: 'unverified' | 'late' }>;
-  readonly api: ApiRuntime;
-  constructor(api: ApiRuntime, found: Unsettled['found']) {
-    super(found.kind);
-    this.api = api;
-    this.found = found;
-  }
-}
-
-async function settled({ api, found }: Unsettled, reply: ApiReply, enter: (found?: Authentication) => void): Promise<void> {
-  if (found.kind === 'unverified') {
-    enter(await found.verify());
-    return;
-  }
-  const waited = await api.services.engine.waitApplied(CLUSTER_GROUP, found.index, {
-    timeoutMs: SIGN_IN_WAIT_MS,
-    signal: goneSignal(reply)(),
-  });
-  if (waited.kind !== 'applied') throw new ServiceError('node-not-ready', found.detail, { retryAfterMs: 1000 });
-  enter();
-}
-
-async function settle(late: Promise<void>, enter: () => void, refuse: (error: unknown) => void): Promise<void> {
+async function settle(late: Promise<void>, done: () => void, refuse: (error: unknown) => void): Promise<void> {
   try {
     await late;
   } catch (error) {
     refuse(error);
     return;
   }
-  enter();
+  done();
 }
 
-async function again(waited: Promise<boolean>, enter: () => void, refusal: unknown): Promise<void> {
-  if (!(await waited)) throw refusal;
-  enter();
-}
-
-/** Waits for an API key that this node may not have applied yet. Null if there is nothing to wait for. */
-function lateKey(api: ApiRuntime, request: ApiRequest, reply: ApiReply): Promise<boolean> | null {
-  const secret = shownSecret({ authorization: request.headers.authorization, apiKey: header(request.raw, 'x-api-key') });
-  if (typeof secret !== 'string' || request.raw.headers[RELAY_HEADER] !== undefined) return null;
+/** Null if the parameters are malformed. They then ask for no wait, and the response is that of the authentication. */
+function wellFormedConsistency(request: ApiRequest): ConsistencyRequest | null {
   try {
-    const consistency = consistencyOf(request.raw, request.query as RawQuery);
-    return api.lateKeys.wait({ secret, consistency, address: request.ip, gone: goneSignal(reply) });
+    return consistencyOf(request.raw, request.query as RawQuery);
   } catch {
-    // Malformed consistency parameters ask for no wait. The answer says that the key is unknown, as it would without them.
     return null;
   }
 }
@@ -152,38 +132,42 @@ function rightOfUnknown(request: ApiRequest): Right {
   return (request.raw.url ?? '').startsWith('/api') ? 'read' : 'open';
 }
 
-function callerOf(api: ApiRuntime, request: ApiRequest, settledAs: Authentication | undefined): Caller {
-  const { headers } = request.raw;
-  const nonce = headers[RELAY_HEADER];
-  if (nonce !== undefined) {
-    const principal = typeof nonce === 'string' ? api.relayed.get(nonce) : undefined;
-    if (principal === undefined || typeof nonce !== 'string')
-      throw new ServiceError('unauthenticated', 'this request was not relayed by a node of this cluster');
-    api.relayed.delete(nonce);
-    // The relaying node may be behind, and not know of a revocation yet.
-    return { principal: narrowedCaller(api.services, { principal, relayed: true }) ?? principal, applied: null, relayed: true };
-  }
-  const found =
-    settledAs ??
-    api.authenticator.authenticate({
-      authorization: headers.authorization,
-      apiKey: header(request.raw, 'x-api-key'),
-      cookie: headers.cookie,
-      connection: request.raw.socket,
-    });
+function credentialsOf({ raw }: ApiRequest): Credentials {
+  const { authorization, cookie } = raw.headers;
+  return { authorization, apiKey: header(raw, 'x-api-key'), cookie, connection: raw.socket };
+}
+
+function relayedCaller(api: ApiRuntime, request: ApiRequest, rulesEpoch: number): Caller {
+  const nonce = request.raw.headers[RELAY_HEADER];
+  const principal = typeof nonce === 'string' ? api.relayed.get(nonce) : undefined;
+  if (principal === undefined || typeof nonce !== 'string')
+    throw new ServiceError('unauthenticated', 'this request was not relayed by a node of this cluster');
+  api.relayed.delete(nonce);
+  // The relaying node may be behind, and not know of a change of the caller's access yet.
+  return {
+    principal: changedCaller(api.services, { principal, relayed: true }, request.method !== 'GET') ?? principal,
+    applied: null,
+    relayed: true,
+    rulesEpoch,
+  };
+}
+
+function callerOf(api: ApiRuntime, request: ApiRequest, found: Settled, rulesEpoch: number): Caller {
   switch (found.kind) {
-    case 'known':
+    case 'known': {
       if (found.principal.via === 'cookie') checkCookieOrigin(api, request);
-      return { principal: found.principal, applied: found.applied, relayed: false };
+      const { principal, applied } = found;
+      // A position of the leader would make the caller wait for this node.
+      const isLocal = principal.authenticatedIndex === undefined;
+      return { principal, applied: isLocal ? applied : null, relayed: false, rulesEpoch };
+    }
     case 'contradictory':
       throw new ServiceError('invalid-parameter', found.detail, { errors: [{ parameter: 'X-Api-Key', detail: found.detail }] });
     case 'unseeded':
+    case 'late':
       throw new ServiceError('node-not-ready', found.detail, { retryAfterMs: 1000 });
     case 'issuer-unavailable':
       throw new ServiceError('provider-unavailable', found.detail, { retryAfterMs: 1000 });
-    case 'unverified':
-    case 'late':
-      throw new Unsettled(api, found);
     case 'no-access':
       throw new ServiceError('no-access', found.detail);
     case 'missing':

@@ -13,7 +13,8 @@ import { sendAnswer, sendProblem, sendRedirect } from './respond.ts';
 import type { AnyRoute, ParameterName, RouteContext, ApiRoute } from './route.ts';
 import { parametersOf } from './route.ts';
 import type { ApiRuntime } from './runtime.ts';
-import { narrowedCaller, whileAuthorized } from '../services/reauthorize.ts';
+import { fallbackOf, outcomeOf } from './lagging.ts';
+import { changedCaller, whileAuthorized } from '../services/reauthorize.ts';
 
 type Handler = (request: ApiRequest, reply: ApiReply) => void;
 
@@ -28,9 +29,10 @@ export function handlerOf<A extends ApiRuntime>(api: A, route: ApiRoute<A>): Han
       const answered = answerOf(api, route, names, request, reply, call);
       // Reads on the hot path return their answer without a promise.
       if (answered instanceof Promise) void finish(api, route, request, reply, call, answered);
-      else sendAnswer(api, request, reply, call, caller, answered);
+      else if (api.services.rules.knownEpoch === caller?.rulesEpoch) sendAnswer(api, request, reply, call, caller, answered);
+      else void finish(api, route, request, reply, call, Promise.resolve(answered));
     } catch (error) {
-      void fail(api, request, reply, call, caller, error);
+      void fail(api, route, request, reply, call, error);
     }
   };
 }
@@ -46,16 +48,26 @@ async function finish<A extends ApiRuntime>(
   const { caller } = request;
   try {
     const answer = await answered;
-    if (answer === null) return;
-    const principal = caller !== null && answer.read !== null && route.kind !== 'stream' ? narrowedCaller(api.services, call) : null;
-    if (caller !== null && principal !== null) {
-      // The read waited, and the caller lost permissions meanwhile: it runs again with those that remain.
-      request.caller = { ...caller, principal };
-      handlerOf(api, route)(request, reply);
-    } else sendAnswer(api, request, reply, call, caller, { ...answer, body: guarded(api, call, answer.body) });
+    if (answer === null || (answer.read !== null && isRepeated(api, route, request, reply, call))) return;
+    sendAnswer(api, request, reply, call, caller, { ...answer, body: guarded(api, call, answer.body) });
   } catch (error) {
-    await fail(api, request, reply, call, caller, error);
+    await fail(api, route, request, reply, call, error);
   }
+}
+
+/**
+ * A read may have seen a newer state than its caller was authenticated by. If the caller's permissions differ there, it runs again.
+ *
+ * @throws ServiceError `unauthenticated`
+ */
+function isRepeated<A extends ApiRuntime>(api: A, route: ApiRoute<A>, request: ApiRequest, reply: ApiReply, call: Call): boolean {
+  const { caller } = request;
+  const principal =
+    caller === null || route.kind === 'stream' || (call.fallback?.written ?? null) !== null ? null : changedCaller(api.services, call);
+  if (caller === null || principal === null) return false;
+  request.caller = { ...caller, principal };
+  handlerOf(api, route)(request, reply);
+  return true;
 }
 
 /** Makes a download stop when the caller loses access. Event streams check it themselves, also while they are idle. */
@@ -69,10 +81,14 @@ const NOBODY = { keyId: '', name: '', grants: [], role: 'viewer', scope: [], via
 
 function callOf(request: ApiRequest, reply: ApiReply, caller: Caller | null, route: AnyRoute): Call {
   if (caller === null && route.right !== 'open') throw new ServiceError('unauthenticated', 'nobody is signed in');
+  const consistency = consistencyOf(request.raw, request.query as RawQuery);
+  const fallback = fallbackOf(route, caller);
   return {
     principal: caller?.principal ?? NOBODY,
     requestId: request.id,
-    consistency: consistencyOf(request.raw, request.query as RawQuery),
+    // These requests depend on no earlier write, and a token could make them wait for a newer registry.
+    consistency: fallback?.action === 'read-remotely' ? { ...consistency, token: [] } : consistency,
+    fallback,
     gone: goneSignal(reply),
     relayed: caller?.relayed ?? false,
     restricted: restrictedOf(request.raw),
@@ -89,10 +105,12 @@ function answerOf<A extends ApiRuntime>(
 ): Answer | Promise<Answer | null> {
   const params = request.params as Record<ParameterName, string>;
   checkParams(names, params);
-  const bytes = Buffer.isBuffer(request.body) && request.body.length > 0 ? request.body : null;
+  const bytes = bytesOf(request);
   const { node } = call.consistency;
   if (node !== null && node !== api.services.engine.nodeId && route.right !== 'open')
     return relayNamed(api, route, node, { request, reply, call, body: bytes });
+  // Only the leader knows this caller.
+  if (call.principal.rulesEpoch !== undefined) api.services.lag.forward(call);
   const context: RouteContext<never, never, A> = {
     api,
     call,
@@ -104,6 +122,10 @@ function answerOf<A extends ApiRuntime>(
     reply,
   };
   return route.handle(context);
+}
+
+function bytesOf({ body }: ApiRequest): Buffer | null {
+  return Buffer.isBuffer(body) && body.length > 0 ? body : null;
 }
 
 function bodyOf(route: AnyRoute, bytes: Buffer | null): unknown {
@@ -139,22 +161,33 @@ function noteRefusedReader({ readers }: ApiRuntime, { method, params, raw }: Api
   if (method === 'GET' && namespace !== undefined && key === undefined && READER_NAME.test(name)) readers.refuse(name, namespace);
 }
 
-async function fail(
-  api: ApiRuntime,
+async function fail<A extends ApiRuntime>(
+  api: A,
+  route: ApiRoute<A>,
   request: ApiRequest,
   reply: ApiReply,
   call: Call | null,
-  caller: Caller | null,
-  error: unknown,
+  failure: unknown,
 ): Promise<void> {
+  const { caller } = request;
   try {
+    // That something is absent is a result of a read too.
+    if (call !== null && failure instanceof ServiceError && failure.read !== null && isRepeated(api, route, request, reply, call)) return;
+    const error = call?.fallback === undefined ? failure : await outcomeOf(api.services, call, caller, failure);
     if (error instanceof ClientGone || reply.raw.destroyed || reply.raw.headersSent) {
       reply.hijack();
       reply.raw.destroy();
     } else if (error instanceof LeaderRedirect && caller !== null) {
       sendRedirect(api, request, reply, caller, error.url);
+    } else if (
+      error instanceof LeaderForward &&
+      caller !== null &&
+      call?.fallback !== undefined &&
+      header(request.raw, 'x-confman-forward') === 'never'
+    ) {
+      sendRedirect(api, request, reply, caller, error.url);
     } else if (error instanceof LeaderForward && call !== null) {
-      await relayTo(api, error.node, { request, reply, call, body: null, instead: error.instead, waited: true });
+      await relayTo(api, error.node, { request, reply, call, body: bytesOf(request), instead: error.instead, waited: true });
     } else {
       if (error instanceof ServiceError && error.code === 'reveal-required') noteRefusedReader(api, request);
       sendProblem(api, request, reply, caller, error);

@@ -7,10 +7,10 @@ import type { RelayAnswer, RelayRequest } from '../engine/types.ts';
 import type { Call } from '../services/call.ts';
 import { ServiceError } from '../services/errors.ts';
 import { handleRemote } from '../services/routing/remote-handler.ts';
-import { GROUP_METHOD } from '../services/routing/remote.ts';
+import { GROUP_METHOD, withAuthenticatedIndex } from '../services/routing/remote.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
 import type { ApiRuntime } from './runtime.ts';
-import { CLUSTER_GROUP } from '../services/routing/placement.ts';
+import { PUBLIC_URL_HEADER, publicUrlOf } from './public-url.ts';
 import { narrowedCaller } from '../services/reauthorize.ts';
 
 /** Header of a relayed request that is injected on the answering node: a nonce that only its process knows and that works once. */
@@ -30,6 +30,7 @@ const FORWARDED_HEADERS = [
   'x-confman-forward',
   'x-confman-clock',
   'x-confman-restricted',
+  'x-confman-client',
   'x-confman-instance',
   'x-confman-service',
 ];
@@ -54,9 +55,10 @@ export interface RelayInput {
 
 /** Has another node answer, and passes its answer on. */
 export async function relayTo(api: ApiRuntime, node: string, { request, reply, call, body, instead, waited }: RelayInput): Promise<void> {
-  const askedMs = call.consistency.maxWaitMs ?? MAX_WAIT_MS_DEFAULT;
+  const askedMs = call.consistency.maxWaitMs ?? (isWrite(request) ? api.settings.writeDeadlineMs : MAX_WAIT_MS_DEFAULT);
   const waitMs = waited ? Math.max(askedMs, FORWARD_WAIT_MS_MIN) : askedMs;
   const headers: Record<string, string> = { 'x-request-id': call.requestId, 'x-confman-max-wait': `${Math.round(waitMs)}ms` };
+  headers[PUBLIC_URL_HEADER] = publicUrlOf(api.settings, request);
   for (const name of FORWARDED_HEADERS) {
     const value = request.headers[name];
     if (typeof value === 'string') headers[name] = value;
@@ -70,7 +72,7 @@ export async function relayTo(api: ApiRuntime, node: string, { request, reply, c
     url: withoutRelayParameters(request.raw.url ?? '/'),
     headers,
     body,
-    principal: encodePrincipal({ ...call.principal, authenticatedIndex: api.services.engine.view(CLUSTER_GROUP).appliedIndex }),
+    principal: encodePrincipal(withAuthenticatedIndex(api.services.engine, call.principal)),
   };
   const outcome = await api.services.engine.relay(node, relayed, { timeoutMs: waitMs + RELAY_SLACK_MS, signal: call.gone() });
   if (outcome.kind !== 'answered')

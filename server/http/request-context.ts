@@ -24,6 +24,8 @@ export interface Caller {
   /** State in which the caller's key was found; null if another node has authenticated it. */
   readonly applied: LogPosition | null;
   readonly relayed: boolean;
+  /** Epoch of the rules on this node when the request arrived. */
+  readonly rulesEpoch: number;
 }
 
 const CONSISTENCY_PARAMETERS = ['minVersion', 'consistency', 'maxWait', 'onTimeout', 'node'] as const;
@@ -169,11 +171,11 @@ export function toWriteCall(
     throw new ParameterFault('X-Confman-Forward', 'it must be never or always');
   const resource = resourceOf(route, params);
   const bodyHash = hash('sha256', bodyBytes ?? '', 'hex');
-  const { principal, requestId, consistency, gone, relayed } = call;
+  const { principal, requestId, consistency, gone, relayed, fallback } = call;
   const { confirm } = request.query as RawQuery;
   const confirmed = typeof confirm === 'string' ? confirm : null;
   const write = { idempotencyKey, resource, bodyHash, forward: forward ?? 'always', clock: clockOf(request), confirmed } as const;
-  return { principal, requestId, consistency, gone, relayed, write };
+  return { principal, requestId, consistency, gone, relayed, fallback, write };
 }
 
 /** Method and path of a request with its parameters in one spelling. */

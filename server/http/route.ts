@@ -45,6 +45,11 @@ export interface Route<Q = unknown, B = unknown, A extends ApiRuntime = ApiRunti
   readonly path: string;
   readonly right: Right;
   readonly kind: RouteKind;
+  /**
+   * What happens if this node is behind: the leader serves the request, or only its reads. By default writes are forwarded, and other routes
+   * wait. A request with a password is never forwarded.
+   */
+  readonly whenBehind?: 'forward' | 'read-remotely' | undefined;
   readonly summary: string;
   readonly description?: string | undefined;
   readonly query?: z.ZodType<Q> | undefined;

@@ -10,7 +10,6 @@ import type { Services } from '../services/context.ts';
 import type { PathWaits } from '../services/streams/path-waits.ts';
 import type { Readers } from '../services/streams/readers.ts';
 import type { StatusFeed } from '../services/streams/status-feed.ts';
-import type { KeyCatchUp } from './key-catch-up.ts';
 import type { VersionHeaders } from './version-headers.ts';
 import type { RelayAnswer, RelayRequest } from '../engine/types.ts';
 
@@ -37,7 +36,6 @@ export interface ApiRuntime {
   readonly services: Services;
   readonly settings: ApiSettings;
   readonly authenticator: Authenticator;
-  readonly lateKeys: KeyCatchUp;
   /** Keys that joining nodes prove their knowledge of the cluster secret with, and the limit for failed proofs. */
   readonly joinKeys: readonly Uint8Array[];
   readonly joinLimit: SignInLimit;

@@ -25,6 +25,18 @@ export interface Call {
   readonly restricted?: 'omit' | 'compare' | 'unchecked' | undefined;
   /** In a read through a link, the layers above the source, the consumer last. Their restrictions apply too. */
   readonly via?: readonly string[] | undefined;
+  /** Present in requests that must not wait for a replica of this node. All copies of a call share it. */
+  readonly fallback?: Fallback | undefined;
+}
+
+/** How a request that writes goes on if this node is behind (`routing/lag.ts`). */
+export interface Fallback {
+  /**
+   * For `default`: the leader serves the whole request, or single reads, or nothing. Reads of other groups always go to their leaders.
+   */
+  action: 'forward' | 'read-remotely' | 'wait';
+  /** Null until the request has changed something. */
+  written: { readonly idempotencyKey: string | undefined } | null;
 }
 
 /** A request that changes something. */

@@ -7,6 +7,7 @@ import type { ValueValidator } from './values/validator.ts';
 import type { RuleTable } from '../auth/rule-table.ts';
 import type { WriteStages } from './write/stages.ts';
 import type { Dispatcher } from './streams/dispatcher.ts';
+import type { LateCredentials } from './late-credentials.ts';
 import type { RevealAudit } from './reveal-permission.ts';
 
 export interface Services extends Routing, WriteStages {
@@ -15,6 +16,7 @@ export interface Services extends Routing, WriteStages {
   readonly accessRules: RuleTable;
   /** Returns the principal with its rights as they are now, or null if it has lost access. */
   readonly refresh: (principal: Principal) => Principal | null;
+  readonly lateCredentials: LateCredentials;
   readonly readAudit: RevealAudit;
   readonly dispatcher: Dispatcher;
   readonly values: ValueValidator;

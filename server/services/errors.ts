@@ -84,6 +84,10 @@ export function asServiceError(error: unknown): ServiceError | null {
   return error instanceof ServiceError ? error : null;
 }
 
+export function noLeader(why = 'no leader was found in time'): ServiceError {
+  return new ServiceError('no-leader', `${why}; the change was certainly not proposed`, { leader: null, retryAfterMs: 500 });
+}
+
 /** Sends the caller to the leader's public address (307). */
 export class LeaderRedirect extends Error {
   override readonly name = 'LeaderRedirect';
@@ -96,14 +100,16 @@ export class LeaderRedirect extends Error {
   }
 }
 
-/** Has this node relay the request to the leader. `instead` is the answer if that fails. */
+/** Has this node relay the whole request to the leader. `instead` is the answer if that fails. */
 export class LeaderForward extends Error {
   override readonly name = 'LeaderForward';
   readonly node: string;
+  readonly url: string;
   readonly instead: ServiceError;
-  constructor(node: string, instead: ServiceError) {
-    super(`let ${node} answer`);
-    this.node = node;
+  constructor(leader: { readonly node: string; readonly url: string }, instead: ServiceError) {
+    super(`let ${leader.node} answer`);
+    this.node = leader.node;
+    this.url = leader.url;
     this.instead = instead;
   }
 }

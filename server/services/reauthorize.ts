@@ -1,27 +1,48 @@
 /** Checks a caller again after a wait, so that nothing that was written after a withdrawal of access is delivered. */
 import { type Grant, type Principal, includesGrants, type Right } from '../auth/principal.ts';
-import { CLUSTER_GROUP } from './routing/placement.ts';
+import { linearizable } from './routing/linearizable.ts';
 import type { Call } from './call.ts';
 import type { Services } from './context.ts';
-import { ServiceError } from './errors.ts';
+import { noLeader, ServiceError } from './errors.ts';
 import type { CommandBody } from '../state/types.ts';
 import { requireNamespace } from './guards.ts';
 import { requireSubscriber } from './rules/links.ts';
 import type { WriteToCheck } from './write/stages.ts';
 
 /**
- * @returns the caller with its remaining permissions if it has lost some; null if it has lost none
- * @throws ServiceError `unauthenticated` if it has lost all
+ * @returns the caller with its present permissions if they have changed; otherwise null
+ * @throws ServiceError `unauthenticated` if it has lost all; for a write, as `goneOf` says
  */
-export function narrowedCaller(
-  { engine, refresh }: Services,
+export function changedCaller(
+  { refresh }: Services,
   { principal, relayed }: Pick<Call, 'principal' | 'relayed'>,
+  isWrite = false,
 ): Principal | null {
-  // A node that is behind the relaying one may not know the credential yet, and has no newer withdrawal to find.
-  if (relayed && engine.view(CLUSTER_GROUP).appliedIndex < (principal.authenticatedIndex ?? Infinity)) return null;
+  if (isUncheckable(principal, relayed)) return null;
   const now = refresh(principal);
-  if (now === null) throw new ServiceError('unauthenticated', 'your access expired or was revoked while this request was waiting');
-  return includesGrants(now.grants, principal.grants) ? null : { ...principal, ...now };
+  if (now === null) throw isWrite ? goneOf(principal) : new ServiceError('unauthenticated', 'your access has expired or was revoked');
+  return includesGrants(now.grants, principal.grants) && includesGrants(principal.grants, now.grants) ? null : { ...principal, ...now };
+}
+
+/** Like `changedCaller`, but only if the caller has lost a permission. */
+export function narrowedCaller(services: Services, call: Pick<Call, 'principal' | 'relayed'>): Principal | null {
+  const now = changedCaller(services, call);
+  return now === null || includesGrants(now.grants, call.principal.grants) ? null : now;
+}
+
+/** Without the index at which another node has authenticated a caller, this one cannot tell a new credential from a revoked one. */
+function isUncheckable({ authenticatedIndex }: Principal, relayed: boolean): boolean {
+  return relayed && authenticatedIndex === undefined;
+}
+
+/** For an action that is no command, and so carries no epoch: authenticates the caller by the latest rules. */
+export async function requireStillAuthorized(services: Services, call: Call): Promise<void> {
+  try {
+    await services.reads.ofCluster({ type: 'guard' }, linearizable(call));
+  } catch (error) {
+    throw error instanceof ServiceError && error.code === 'read-index-timeout' ? noLeader(error.message) : error;
+  }
+  clusterWriteEpoch(services, call);
 }
 
 /**
@@ -80,9 +101,7 @@ export async function* whileAuthorized<T>(services: Services, principal: Princip
 /** Checks the author of a change of a namespace again if the rules have changed since the request was authenticated. */
 export function reauthorizeWrite({ rules, refresh }: Services, { principal, relayed }: Call, write: WriteToCheck): void {
   const { namespace, body, attempt, right = usualRight(body) } = write;
-  // The first attempt of a relayed request is not checked again: the relaying node may know a new API key that this one has not applied
-  // yet.
-  if (right === 'open' || !rules.changedLately() || (relayed && attempt === 1)) return;
+  if (right === 'open' || !rules.changedLately() || (isUncheckable(principal, relayed) && attempt === 1)) return;
   const now = refresh(principal);
   if (now === null) throw goneOf(principal);
   if (right === 'read' && body.type === 'step-change' && body.step.kind === 'rollout-report')

@@ -102,8 +102,8 @@ export class SqliteStateReader implements StateReader {
       this.#terms.refresh(applied);
       const nothing = movedAnswer(query, moment.ownership);
       if (nothing !== undefined) return { applied, ownershipIndex, data: nothing, moved: true };
-      const guard = moment.readGuard > 0 ? moment.readGuard : undefined;
-      return { applied, ownershipIndex, guard, data: this.#handlers[type](query, moment) };
+      const restricts = moment.readGuard > 0 || undefined;
+      return { applied, ownershipIndex, guard: moment.guard, restricts, data: this.#handlers[type](query, moment) };
     } finally {
       this.#commit.run();
     }

@@ -529,8 +529,10 @@ export interface ReadAnswer<N extends QueryName> {
    * group mean equal records of moves (query `moves`).
    */
   readonly ownershipIndex?: number | undefined;
-  /** Epoch of the rules that a node has to know before it sends values of this state. */
+  /** Epoch of the rules that a node has to know before it sends anything of this state. */
   readonly guard?: number | undefined;
+  /** Whether the rules have ever restricted values or linked namespaces. Nodes up to 0.4.0 wait for `guard` only then. */
+  readonly restricts?: true | undefined;
 }
 
 /** A read-only view of a group's state, for any thread. Its owner opens it again when the generation changes. */

@@ -28,7 +28,7 @@ export const TEST_ADMIN_SECRET = 'confman_test-admin-0123456789abcdefghijklmnop'
 const GROUP = 'default';
 
 /** What happens to a proposal. */
-export type ProposalFate = 'commit' | 'lose-answer' | 'lose' | 'storage-full' | 'too-busy' | 'too-large' | 'not-ready';
+export type ProposalFate = 'commit' | 'twice' | 'lose-answer' | 'lose' | 'storage-full' | 'too-busy' | 'too-large' | 'not-ready';
 
 export class TestCluster {
   readonly log: Entry[] = [];

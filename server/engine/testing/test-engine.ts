@@ -167,8 +167,9 @@ export class TestEngine implements Engine {
     if (leader.node !== this.nodeId && forward === 'never') return { kind: 'not-leader', leader };
     const fate: ProposalFate = this.#cluster.fates.shift() ?? 'commit';
     if (fate === 'lose') return { kind: 'unknown', reason: 'connection-lost' };
-    if (fate !== 'commit' && fate !== 'lose-answer') return { kind: 'refused', code: fate };
+    if (fate !== 'commit' && fate !== 'twice' && fate !== 'lose-answer') return { kind: 'refused', code: fate };
     const level = this.#replica(GROUP).state.level();
+    if (fate === 'twice') this.#cluster.append({ level, ...structuredClone(command) }, after, group);
     const index = this.#cluster.append({ level, ...structuredClone(command) }, after, group);
     const applied = await this.#cluster.engine(leader.node).resultAt(index, timeoutMs, group);
     if (fate === 'lose-answer') return { kind: 'unknown', reason: 'leadership-lost' };

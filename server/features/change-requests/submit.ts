@@ -23,7 +23,10 @@ export function driverCall(stopping: AbortSignal, actor: Participant | null, con
     ...call,
     // An editor cannot reveal, so errors that are recorded in the request describe no restricted value.
     principal:
-      actor === null ? call.principal : { ...call.principal, keyId: actor.id, name: actor.name, grants: [{ role: 'editor', scope: null }] },
+      actor === null
+        ? call.principal
+        : { ...call.principal, keyId: actor.id, name: actor.name, isImpersonated: true, grants: [{ role: 'editor', scope: null }] },
+    fallback: { action: 'wait', written: null },
     write: { idempotencyKey: null, resource: 'auto-publish', bodyHash: '', forward: 'always', clock: null, confirmed },
   };
 }

@@ -7,6 +7,9 @@ import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireCluster, requireRight } from '../../services/guards.ts';
+import { clusterWriteEpoch, requireStillAuthorized } from '../../services/reauthorize.ts';
+import { linearizable } from '../../services/routing/linearizable.ts';
+import { CLUSTER_GROUP, wholeGroup } from '../../services/routing/placement.ts';
 
 const TRANSFER_MS_MAX = 5_000;
 
@@ -27,12 +30,23 @@ export async function replicaJournal(
   return journal;
 }
 
+/** A leader that has stopped applying cannot read linearizably, but has to be able to hand over. So it asks a follower for the epoch. */
+async function leadsWithLatestRules({ engine, remote, rules }: Services, call: Call): Promise<boolean> {
+  const { role, appliedIndex, commitIndex } = engine.view(CLUSTER_GROUP);
+  if (role !== 'leader' || appliedIndex >= commitIndex) return false;
+  const latest = await remote.read(wholeGroup(CLUSTER_GROUP), { type: 'guard' }, linearizable(call)).catch(() => null);
+  return latest !== null && rules.hasReached(latest.data);
+}
+
 export async function transferLeader(
-  { engine }: Services,
+  services: Services,
   call: Call,
   { group, node }: { readonly group: string; readonly node: string },
 ): Promise<TransferLeaderAnswer> {
+  const { engine } = services;
   requireCluster(call.principal);
+  if (await leadsWithLatestRules(services, call)) clusterWriteEpoch(services, call);
+  else await requireStillAuthorized(services, call);
   if (!engine.groups().includes(group)) throw new ServiceError('group-not-found', `there is no group ${group}`);
   if (engine.view(group).leader?.node !== node && fullNodes((await engine.status()).cluster.reasons).has(node))
     throw new ServiceError(

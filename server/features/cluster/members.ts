@@ -15,11 +15,10 @@ import { answerProof, isProof, questionProof } from '../../auth/join-proof.ts';
 import type { SignInLimit } from '../../auth/sign-in-limit.ts';
 import type { MemberChange, MemberChangeOutcome } from '../../engine/types.ts';
 import type { WriteCall, WriteResult } from '../../services/call.ts';
-import { clusterWriteEpoch } from '../../services/reauthorize.ts';
-import { linearizable } from '../../services/routing/linearizable.ts';
+import { requireStillAuthorized } from '../../services/reauthorize.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { type Services } from '../../services/context.ts';
-import { ServiceError } from '../../services/errors.ts';
+import { noLeader, ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { placeOfWrite, writeDeadline } from '../../services/write/write-command.ts';
 
@@ -79,19 +78,6 @@ export async function removeMember(
 function resultOf<T>({ position }: Done, data: T): WriteResult<T> {
   return { data, group: CLUSTER_GROUP, position, replayed: false, clock: null, clockIgnored: false };
 }
-
-/** A membership change carries no epoch of the rules, so this node has to catch up before it trusts the caller's permissions. */
-async function requireStillAuthorized(services: Services, call: WriteCall): Promise<void> {
-  try {
-    await services.reads.ofCluster({ type: 'guard' }, linearizable(call));
-  } catch (error) {
-    throw error instanceof ServiceError && error.code === 'read-index-timeout' ? noLeader() : error;
-  }
-  clusterWriteEpoch(services, call);
-}
-
-const noLeader = (): ServiceError =>
-  new ServiceError('no-leader', 'no leader was found in time; the change was certainly not proposed', { leader: null, retryAfterMs: 500 });
 
 async function changed(services: Services, call: WriteCall, change: MemberChange): Promise<Done> {
   const { engine, replicas, sources } = services;

@@ -25,6 +25,7 @@ export const clusterRoutes = [
     path: '/api/v1/cluster/groups/:group/leader',
     right: 'admin',
     kind: 'node',
+    whenBehind: 'forward',
     summary: 'Transfer leadership',
     description: 'Makes another voter the leader of a group.',
     body: cluster.TransferLeaderRequest,

@@ -7,7 +7,7 @@ import type { FastifyInstance } from 'fastify';
 import { pathFault, readablePath } from '../../../lib/contract/paths.ts';
 import type { WriteCall } from '../../services/call.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
-import { type ReadFacts, ServiceError } from '../../services/errors.ts';
+import { LeaderForward, type ReadFacts, ServiceError } from '../../services/errors.ts';
 import { blockingRead, inMode, shownIndex, stateOf } from './blocking-read.ts';
 import { CATALOG, Catalog } from './catalog.ts';
 import { type PathEntry, type PathFound, type PathQuestion, readPaths } from './read-paths.ts';
@@ -16,6 +16,8 @@ import { transact } from './transact.ts';
 import { type PathWritten, deletePath, deleteTree, putPath } from './write-paths.ts';
 import type { ApiReply, ApiRequest } from '../../http/exchange.ts';
 import { BATCH_BODY_BYTES_MAX } from '../../http/limits.ts';
+import { fallbackOf, outcomeOf } from '../../http/lagging.ts';
+import { relayTo } from '../../http/relay.ts';
 import { goneSignal } from '../../http/request-context.ts';
 import { readerName } from '../watch/reader-routes.ts';
 import { type ConsulAnswer, type IndexFacts, sendConsul, sendConsulFailure } from './response.ts';
@@ -52,12 +54,7 @@ export function addConsulRoutes(app: FastifyInstance, api: ApiRuntime): void {
       url: `${CONSUL_PREFIX}*`,
       bodyLimit: Math.max(api.settings.valueBytesMax, BATCH_BODY_BYTES_MAX),
       config: { right: 'read', sendFailure },
-      handler: (request, reply) => {
-        void answer(api, request, reply).then(
-          (answered) => sendConsul(api, request, reply, answered),
-          (error: unknown) => sendFailure(request, reply, error),
-        );
-      },
+      handler: (request, reply) => void serve(api, request, reply).catch((error: unknown) => sendFailure(request, reply, error)),
     });
     // Clients ask this without a token, to check that the server is there.
     scope.get(`${CONSUL_PREFIX}status/leader`, { config: { right: 'open', sendFailure } }, (request, reply) => {
@@ -75,12 +72,22 @@ export function addConsulRoutes(app: FastifyInstance, api: ApiRuntime): void {
   });
 }
 
-async function answer(api: ApiRuntime, request: ApiRequest, reply: ApiReply): Promise<ConsulAnswer> {
+async function serve(api: ApiRuntime, request: ApiRequest, reply: ApiReply): Promise<void> {
   const [target, search] = splitOnce((request.raw.url ?? '').slice(CONSUL_PREFIX.length), '?');
-  const { method } = request;
   const body = Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0);
-  const call = callOf(request, reply, body, `${method} ${CONSUL_PREFIX}${target}`);
-  const asked = { api, method, target, query: new URLSearchParams(search), body, call, reader: readerName(request, call) };
+  const call = callOf(request, reply, body, `${request.method} ${CONSUL_PREFIX}${target}`);
+  const asked = { api, method: request.method, target, query: new URLSearchParams(search), body, call, reader: readerName(request, call) };
+  try {
+    sendConsul(api, request, reply, await answer(asked));
+  } catch (failure) {
+    const error = await outcomeOf(api.services, call, request.caller, failure);
+    if (!(error instanceof LeaderForward)) throw error;
+    await relayTo(api, error.node, { request, reply, call, body: body.length > 0 ? body : null, instead: error.instead, waited: true });
+  }
+}
+
+async function answer(asked: ConsulRequest): Promise<ConsulAnswer> {
+  const { api, method, target } = asked;
   if (target === 'kv' || target.startsWith('kv/')) return keyValue(asked);
   if (target === 'txn') return transaction(asked);
   if (method === 'GET' && target === 'agent/self') return { status: 200, body: { json: selfOf(api) } };
@@ -100,7 +107,8 @@ function callOf(request: ApiRequest, reply: ApiReply, body: Buffer, resource: st
     requestId: request.id,
     consistency: { token: [], mode: null, maxWaitMs: null, onTimeout: 'fail', node: null },
     gone: goneSignal(reply),
-    relayed: false,
+    relayed: caller.relayed,
+    fallback: fallbackOf({ kind: request.method === 'GET' ? 'read' : 'write', right: 'read' }, caller),
     write: { idempotencyKey: null, resource, bodyHash: hash('sha256', body, 'hex'), forward: 'always', clock: null, confirmed: null },
   };
 }

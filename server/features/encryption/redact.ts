@@ -11,11 +11,13 @@ import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { isMoving } from '../../shards/changes.ts';
 import type { TextCursor, TextRow, TextTable } from '../../state/redaction/types.ts';
 import type { AnswerOf, Query, ReadAnswer } from '../../state/types.ts';
+import { markProposed } from '../../services/routing/lag.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Call, ReadResult, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
+import { requireStillAuthorized } from '../../services/reauthorize.ts';
 import { requireDocuments } from '../../services/rules/documents.ts';
 
 /** Most searches of one group. A publication can copy a title while it is being masked, so the last search has to find nothing. */
@@ -78,6 +80,7 @@ async function readGroups(services: Services, call: Call): Promise<ReadResult<{ 
 async function begin(services: Services, call: Call): ReturnType<typeof readGroups> {
   requireCluster(call.principal);
   await requireDocuments(services, call, SECRETS_LEVEL);
+  await requireStillAuthorized(services, call);
   const read = await readGroups(services, call);
   for (const group of read.data.groups) if (services.remote.isHere(group)) await requireDocuments(services, call, SECRETS_LEVEL, group);
   return read;
@@ -117,6 +120,7 @@ export async function redact(
   const ports = services.groupClient(AbortSignal.timeout(REDACTION_MS));
   const by = { keyId: call.principal.keyId, name: call.principal.name };
   const propose = async (group: string, rows: readonly TextRow[], note: string): Promise<LogPosition> => {
+    markProposed(call, { idempotencyKey: undefined });
     const outcome = await ports.propose(group, { type: 'redact', by, message: note, length: text.length, rows });
     if (outcome.kind !== 'applied') throw unavailable(group);
     return outcome.applied.position;

@@ -25,10 +25,11 @@ import { checkRuleUnused } from '../change-requests/review-policy.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError, asServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
+import { requireStillAuthorized } from '../../services/reauthorize.ts';
 import { copyOf, listAccessRules, putAccessRule } from './access-rules.ts';
 import { requireDocuments, propagateEpoch } from '../../services/rules/documents.ts';
 import { listOwnedResources } from './owned-resources.ts';
-import { grantsOfUser, localUserId, requireLocalUsers, stateOf } from './local-users.ts';
+import { grantsOfUser, grantsOfUserAt, localUserId, requireLocalUsers, stateOf } from './local-users.ts';
 
 function describeUser(services: Services, row: LocalUserRow): LocalUser {
   const { person: id, username, name } = row;
@@ -36,8 +37,12 @@ function describeUser(services: Services, row: LocalUserRow): LocalUser {
   return { id, username, name, groups, state: stateOf(row, services.sources.nowMs()), grants };
 }
 
+async function readUser({ reads }: Services, call: Call, username: string): Promise<LocalUserRow | null> {
+  return (await reads.ofCluster({ type: 'localUser', person: localUserId(username) }, linearizable(call))).data;
+}
+
 async function findUser(services: Services, call: Call, username: string): Promise<LocalUser> {
-  const { data } = await services.reads.ofCluster({ type: 'localUser', person: localUserId(username) }, linearizable(call));
+  const data = await readUser(services, call, username);
   if (data === null) throw new ServiceError('person-not-found', `there is no local user ${username}`);
   return describeUser(services, data);
 }
@@ -91,8 +96,9 @@ export async function issueInvitation(
   if (!reset && (await wasRemoved(services, call, person))) await requireDocuments(services, call, IDENTITY_LEVEL);
   const fields = { person, username, name: name ?? null, groups: groups ?? null, tokenHash: hashSecret(token), reset };
   const written = await write(services, call, { type: 'invite-user', ...fields }, reset);
+  const isStored = !written.replayed || (await ifReadable(readUser(services, call, username)))?.secretHash === fields.tokenHash;
   // The token is in the fragment, which reaches no server log.
-  const url = written.replayed ? null : `${origin}/sign-in/invitation#user=${username}&token=${token}`;
+  const url = isStored ? `${origin}/sign-in/invitation#user=${username}&token=${token}` : null;
   return { ...written, data: { id: person, username, url, version: formatVersion(CLUSTER_GROUP, written.position) } };
 }
 
@@ -125,10 +131,25 @@ export async function revokeInvitation(services: Services, call: WriteCall, user
   return { ...written, data: { ...user, state: 'invitation-expired', version: formatVersion(CLUSTER_GROUP, written.position) } };
 }
 
-/** Writes the rule of a user. As the second command of a request, it needs its own idempotency scope. */
-async function putOwnRule(services: Services, call: WriteCall, name: string, body: AccessRule | null): ReturnType<typeof putAccessRule> {
-  const second = { ...call, write: { ...call.write, resource: `${call.write.resource} rule` } };
-  return putAccessRule(services, second, { name, body, expected: null, confirmed: true });
+/** A further command of a request needs its own idempotency scope. */
+function scoped(call: WriteCall, scope: string): WriteCall {
+  return { ...call, write: { ...call.write, resource: `${call.write.resource} ${scope}` } };
+}
+
+function putOwnRule(services: Services, call: WriteCall, name: string, body: AccessRule | null): ReturnType<typeof putAccessRule> {
+  return putAccessRule(services, scoped(call, 'rule'), { name, body, expected: null, confirmed: true });
+}
+
+/** Whether an earlier request has created this user, and failed before it saved the rule. Nobody has used such an account. */
+async function isUnfinished(
+  services: Services,
+  call: Call,
+  { username, name = username, groups = [] }: InviteUserRequest,
+): Promise<boolean> {
+  const user = await readUser(services, call, username);
+  if (user === null || user.invitedMs === null || user.name !== name || user.groups !== JSON.stringify(groups)) return false;
+  const person = services.engine.read(CLUSTER_GROUP, { type: 'person', id: user.person }).data;
+  return grantsOfUser(services, user).length === 0 && person === null;
 }
 
 export async function inviteUser(
@@ -150,9 +171,13 @@ export async function inviteUser(
     );
   // Saving this rule again would make the new user an approver in place of the removed one.
   if (taken?.removedUser !== undefined) checkRuleUnused(services, name);
-  const invited = await issueInvitation(services, call, { ...body, reset: false, origin });
-  const grants = (): Invitation['grants'] => grantsOfUser(services, { username, groups: JSON.stringify(body.groups ?? []) }).map(copyOf);
-  if (role === undefined) return { ...invited, data: { ...invited.data, grants: grants() } };
+  const resumes = role !== undefined && taken === undefined && (await isUnfinished(services, call, body));
+  // A reset changes the rules, which this node would have to apply before it can save one.
+  if (resumes) services.lag.forward(call);
+  const invited = await issueInvitation(services, resumes ? scoped(call, 'resume') : call, { ...body, reset: resumes, origin });
+  const grantsAt = async ({ position }: WriteResult<unknown>): Promise<Invitation['grants']> =>
+    (await grantsOfUserAt(services, call, { username, groups: JSON.stringify(body.groups ?? []) }, position.index)).map(copyOf);
+  if (role === undefined) return { ...invited, data: { ...invited.data, grants: await grantsAt(invited) } };
   try {
     const ruled = await putOwnRule(services, call, name, {
       issuer: LOCAL_ISSUER,
@@ -161,11 +186,10 @@ export async function inviteUser(
       namespaces,
       reveal,
     });
-    await ifReadable(services.reads.ofCluster({ type: 'guard' }, linearizable(call)));
-    return { ...ruled, data: { ...invited.data, grants: grants(), version: ruled.data.version } };
+    return { ...ruled, data: { ...invited.data, grants: await grantsAt(ruled), version: ruled.data.version } };
   } catch (cause) {
     if (!(cause instanceof ServiceError)) throw cause;
-    const detail = `${username} was created, but saving the access rule failed (${cause.message}): remove the user and invite again`;
+    const detail = `${username} was created, but saving the access rule failed (${cause.message}): send the same invitation again to finish it, or add the rule yourself`;
     throw new ServiceError(cause.code, detail, cause.extras, { cause });
   }
 }
@@ -174,6 +198,9 @@ export async function inviteUser(
 export async function removeUser(services: Services, call: WriteCall, id: string): Promise<WriteResult<RemovedUser>> {
   requireCluster(call.principal);
   if (id === call.principal.keyId) throw new ServiceError('forbidden', 'you cannot remove yourself: ask another administrator');
+  // The removal changes the rules, which this node would have to apply before it can delete one.
+  await requireStillAuthorized(services, call);
+  services.lag.forward(call);
   let last: WriteResult<unknown> = await write(services, call, { type: 'remove-user', person: id }, true);
   const remainingRules: string[] = [];
   for (const document of (await listAccessRules(services, linearizable(call))).data.items) {

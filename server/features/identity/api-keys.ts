@@ -107,8 +107,8 @@ export async function makeKey(
   if (data.kind === 'refused') throw await refusalOf(services, call, written, data, NOTHING);
   if (data.kind !== 'key') throw new TypeError(`a new key was answered with ${data.kind}`);
   const key = describeKey(services, { ...data.key, secretHash: command.secretHash, person: person ?? null });
-  // Answers kept for replays hold no secret, so a replayed request cannot show it again.
-  return { ...written, data: { ...key, version: formatVersion(GROUP, written.position), secret: written.replayed ? null : secret } };
+  // The stored result has no secret, so the key of an earlier request cannot be shown again.
+  return { ...written, data: { ...key, version: formatVersion(GROUP, written.position), secret: data.key.id === id ? secret : null } };
 }
 
 export async function revokeKey(

@@ -90,7 +90,7 @@ test('a revoked admin key creates no key at a node that has not applied the revo
   bed.apis.cluster.engine('n2').holdApply(true);
   await bed.ok(`DELETE /keys/${String(id)}`);
   const { json } = await bed.send({ ...bearer(secret), 'x-confman-max-wait': '200ms' }, 'POST /keys', ADMIN, 1);
-  expect(json).toMatchObject({ code: 'rules-changed' });
+  expect(json).toMatchObject({ code: 'unauthenticated' });
   expect((await bed.ok('GET /keys'))['items']).toHaveLength(2);
 });
 
@@ -100,7 +100,7 @@ test('a revoked admin key removes no member at a node that has not applied the r
   bed.apis.cluster.engine('n2').holdApply(true);
   await bed.ok(`DELETE /keys/${String(id)}`);
   const { status } = await bed.send({ ...bearer(secret), 'x-confman-max-wait': '200ms' }, 'DELETE /cluster/members/n1', undefined, 1);
-  expect(status).toBe(503);
+  expect(status).toBe(401);
 });
 
 test('a sign-in link works once, on its node, until it expires or its key is revoked', async () => {

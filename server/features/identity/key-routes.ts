@@ -18,6 +18,7 @@ import { idTokenCookie } from './oidc-sign-in.ts';
 import { SignInLink } from '../../../lib/contract/schemas/users.ts';
 import { actorKind } from '../../../lib/contract/names.ts';
 import { requireCluster } from '../../services/guards.ts';
+import type { LateRequest } from '../../services/late-credentials.ts';
 import { timeOf } from '../../services/rows.ts';
 import { type IdentityRuntime, identityRoute } from './runtime.ts';
 
@@ -33,9 +34,9 @@ export function isSecure({ api, request }: RouteContext<never, never>): boolean 
   return (request.headers.origin ?? api.settings.advertiseUrl).startsWith('https:');
 }
 
-function attempt(api: IdentityRuntime, secret: string, address: string): SignedIn {
+async function attempt(api: IdentityRuntime, secret: string, request: LateRequest): Promise<SignedIn> {
   try {
-    const signed = signIn(api.services, api.sessions, secret, address);
+    const signed = await signIn(api.services, api.sessions, secret, request);
     api.metrics.signIn('accepted');
     const { id, name } = signed.session.actor;
     api.signIns.signedIn({ keyId: id, name });
@@ -132,10 +133,10 @@ export const keyRoutes = [
     description: 'Sets an encrypted session cookie.',
     body: access.SignInRequest,
     answers: { 200: { description: 'Signed in', schema: access.Session } },
-    handle: (context) => {
-      const { api, body, request } = context;
+    handle: async (context) => {
+      const { api, body, call, request } = context;
       checkOrigin(context as never);
-      const signed = attempt(api, body.key, request.ip);
+      const signed = await attempt(api, body.key, { ...call, address: request.ip });
       const cookie = setCookie(signed.cookieName, signed.cookieValue, signed.maxAgeSeconds, isSecure(context as never));
       return { ...plainAnswer(signed.session, 200, { 'set-cookie': cookie, 'cache-control': 'private, no-store' }), seen: signed.applied };
     },

@@ -1,9 +1,11 @@
 /** What the services of local users share: ids, states and grants. */
 import type { LocalUser } from '../../../lib/contract/schemas/users.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
+import type { Claims } from '../../auth/access-rules.ts';
 import type { Grant } from '../../auth/principal.ts';
 import { subjectId } from '../../auth/subject-id.ts';
 import type { LocalUserRow } from '../../state/users/types.ts';
+import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 
@@ -20,6 +22,15 @@ export function stateOf({ invitedMs }: LocalUserRow, nowMs: number): LocalUser['
   return nowMs < invitedMs + INVITATION_MS ? 'invited' : 'invitation-expired';
 }
 
-export function grantsOfUser({ accessRules }: Services, { username, groups }: Pick<LocalUserRow, 'username' | 'groups'>): readonly Grant[] {
-  return accessRules.grants(LOCAL_ISSUER, { sub: username, groups: JSON.parse(groups) as unknown });
+type Member = Pick<LocalUserRow, 'username' | 'groups'>;
+
+const claimsOf = ({ username, groups }: Member): Claims => ({ sub: username, groups: JSON.parse(groups) as unknown });
+
+export function grantsOfUser({ accessRules }: Services, user: Member): readonly Grant[] {
+  return accessRules.grants(LOCAL_ISSUER, claimsOf(user));
+}
+
+/** Like `grantsOfUser`, by the rules at an index that this node may not have applied. If no node can tell, they are its own. */
+export async function grantsOfUserAt(services: Services, call: Call, user: Member, index: number): Promise<readonly Grant[]> {
+  return (await services.lateCredentials.grantsAt(LOCAL_ISSUER, claimsOf(user), index, call)) ?? grantsOfUser(services, user);
 }

@@ -4,6 +4,7 @@
  */
 import { subjectId } from '../../auth/subject-id.ts';
 import type { SignInProvider } from '../../auth/lazy-provider.ts';
+import type { Grant } from '../../auth/principal.ts';
 import { ProviderError } from '../../auth/provider-error.ts';
 import type { SignInSecrets, Vouched } from '../../auth/provider.ts';
 import type { RuleTable } from '../../auth/rule-table.ts';
@@ -15,7 +16,7 @@ import { writeCommand } from '../../services/write/write-command.ts';
 import { clusterIdOf } from './session.ts';
 import type { WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { ServiceError } from '../../services/errors.ts';
+import { noLeader, ServiceError } from '../../services/errors.ts';
 import type { PersonRow } from '../../state/types.ts';
 import type { TrustedIssuers } from '../../auth/trusted-issuers.ts';
 import { NO_CLAIMS } from '../../../lib/contract/users.ts';
@@ -143,12 +144,13 @@ export async function finishSignIn(
     NAME_CHARS_MAX,
   );
   const user = { id, issuer, subject, name, email: textOf(claims['email']), claims: JSON.stringify(claims) };
-  const refusal = (): ServiceError | null => (tools.rules.grants(issuer, claims).length === 0 ? new NoAccess(vouched) : oversized(claims));
-  if (refusal() !== null) {
+  const refusal = (grants: readonly Grant[]): ServiceError | null => (grants.length === 0 ? new NoAccess(vouched) : oversized(claims));
+  if (refusal(tools.rules.grants(issuer, claims)) !== null) {
     // This node may be behind, and know neither the newest rule nor the user.
-    const latest = linearizable(call);
-    const known = (await services.reads.ofCluster({ type: 'person', id }, latest)).data;
-    const error = refusal();
+    const { data: known, applied } = await services.reads.ofCluster({ type: 'person', id }, linearizable(call));
+    const grants = await services.lateCredentials.grantsAt(issuer, claims, applied.index, call);
+    if (grants === null) throw noLeader();
+    const error = refusal(grants);
     // The claims of an earlier sign-in would keep the user's sessions and personal access tokens working. Strangers are not stored.
     if (error !== null && known !== null && known.claims !== NO_CLAIMS) await storeUser(services, call, { ...user, claims: NO_CLAIMS });
     if (error !== null) throw error;

@@ -11,6 +11,7 @@ import { hashSecret, sameHash } from '../../auth/secret.ts';
 import { SignInLimit } from '../../auth/sign-in-limit.ts';
 import type { LocalUserRow } from '../../state/users/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
+import { narrowedCaller } from '../../services/reauthorize.ts';
 import { whoAmI } from './session.ts';
 import { refusalOf } from '../../services/write/refusals.ts';
 import { writeCommand } from '../../services/write/write-command.ts';
@@ -19,7 +20,7 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireDocuments, propagateEpoch } from '../../services/rules/documents.ts';
 import { type CookieChange, type PeopleTools, sessionCookie } from './oidc-sign-in.ts';
-import { grantsOfUser, localUserId, requireLocalUsers, stateOf } from './local-users.ts';
+import { grantsOfUserAt, localUserId, requireLocalUsers, stateOf } from './local-users.ts';
 
 const SALT_BYTES = 16;
 
@@ -83,6 +84,7 @@ export class PasswordSignIn {
   async change(tools: PeopleTools, call: WriteCall, { password, newPassword }: ChangePasswordRequest, address: string): Promise<SignedIn> {
     const services = this.#services;
     const { data: own } = await services.reads.ofCluster({ type: 'localUser', person: call.principal.keyId }, linearizable(call));
+    narrowedCaller(services, call);
     if (own === null) throw new ServiceError('forbidden', 'only local users have a password here: sign in as one');
     await requireDocuments(services, call, IDENTITY_LEVEL);
     checkNew(newPassword, own, '/newPassword');
@@ -105,7 +107,8 @@ export class PasswordSignIn {
     const { person, name, secretIndex } = user;
     const passwordHash = newPassword === null ? null : await this.#passwords.hash(newPassword, services.sources.randomBytes(SALT_BYTES));
     const endsSessions = (newPassword !== null && body.invitation === undefined) || undefined;
-    const principal = { ...call.principal, keyId: person, name };
+    // The password authorizes the command, so it carries no grants, and no epoch that this node would have to know.
+    const principal = { ...call.principal, keyId: person, name, grants: [] };
     // The hash of the request body would be stored with the command, and would be a fast hash of the password.
     const own = { ...call, principal, write: { ...call.write, idempotencyKey: null, bodyHash: '' } };
     const command = { type: 'local-sign-in', person, secretIndex, passwordHash, endsSessions } as const;
@@ -117,7 +120,7 @@ export class PasswordSignIn {
         : await refusalOf(services, call, written, data, { namespace: '', keys: [] });
     if (data.kind !== 'person') throw new TypeError(`a sign-in returned ${data.kind}`);
     if (endsSessions && data.epoch !== undefined) await propagateEpoch(services, call, data.epoch, written.deadlineMs);
-    const grants = grantsOfUser(services, user);
+    const grants = await grantsOfUserAt(services, call, user, written.position.index);
     if (grants.length === 0)
       throw new ServiceError('no-access', 'your password was accepted, but no access rule matches your account: ask an administrator');
     const expiresAtMs = services.sources.nowMs() + tools.sessionMs;

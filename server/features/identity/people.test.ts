@@ -140,10 +140,8 @@ test('no write passes by a rule that is over, also on a node that has not heard 
   const headers = { origin: urls[1] ?? '', 'content-type': 'application/json' };
   const path = '/api/v1/namespaces/shop/config/late';
   const write = browser.send(`${urls[1]}${path}`, { method: 'PUT', headers, body: '{"value":"v"}' });
-  const soon = await Promise.race([write, new Promise((resolve) => setTimeout(resolve, 300, 'waits'))]);
-  expect(soon).toBe('waits');
-  n2.holdApply(false);
   expect(await (await write).json()).toMatchObject({ code: 'no-access' });
+  n2.holdApply(false);
   expect((await asAdmin('GET', '/namespaces/shop/config/late')).status).toBe(404);
 });
 

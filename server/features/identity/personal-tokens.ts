@@ -4,7 +4,7 @@
  */
 import type { ApiKeyList, CreateKeyAnswer, CreateOwnKeyRequest, RevokeKeyAnswer } from '../../../lib/contract/schemas/access.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
-import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
+import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { describeKey, makeKey, revokeAndPropagate } from './api-keys.ts';
@@ -51,7 +51,7 @@ export async function revokeOwnKey(
   { id }: { readonly id: string },
 ): Promise<WriteResult<RevokeKeyAnswer>> {
   const person = sessionOwnerOf(call);
-  const { rows } = services.engine.read(CLUSTER_GROUP, { type: 'keys', rowsMax: KEYS_MAX, after: null }).data;
-  if (!rows.some((row) => row.id === id && row.person === person)) throw new ServiceError('key-not-found', `you have no key ${id}`);
+  const { data } = await services.reads.ofCluster({ type: 'keyById', id }, linearizable(call));
+  if (data?.person !== person) throw new ServiceError('key-not-found', `you have no key ${id}`);
   return revokeAndPropagate(services, call, id);
 }

@@ -1,7 +1,7 @@
 /** Sessions of the console: signing in with an API key, and telling callers who they are. */
 import type { Session } from '../../../lib/contract/schemas/access.ts';
 import { actorKind } from '../../../lib/contract/names.ts';
-import type { Authenticator } from '../../auth/authenticate.ts';
+import type { Authenticator, Settled } from '../../auth/authenticate.ts';
 import type { Principal } from '../../auth/principal.ts';
 import { sessionCookieName } from '../../auth/session-cookie.ts';
 import type { SessionSealer } from '../../auth/session-cookie.ts';
@@ -11,6 +11,7 @@ import type { Services } from '../../services/context.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { requireFreshEnough } from '../../services/routing/staleness.ts';
 import { ServiceError } from '../../services/errors.ts';
+import type { LateRequest } from '../../services/late-credentials.ts';
 import { timeOf } from '../../services/rows.ts';
 import { copyOf } from './access-rules.ts';
 import type { SignInLinks } from '../../auth/sign-in-links.ts';
@@ -28,8 +29,10 @@ export function clusterIdOf({ engine }: Pick<Services, 'engine'>): string | null
 }
 
 /** Issuer at which a user began this session; undefined for every other credential. */
-export function issuerOf({ engine }: Services, { by, keyId }: Principal): string | undefined {
-  return by !== undefined && 'signedInIndex' in by ? engine.read(CLUSTER_GROUP, { type: 'person', id: keyId }).data?.issuer : undefined;
+export function issuerOf({ engine }: Services, { by, keyId, issuer }: Principal): string | undefined {
+  if (by === undefined || !('signedInIndex' in by)) return undefined;
+  // A principal that a node up to 0.4.0 has relayed names no issuer.
+  return issuer ?? engine.read(CLUSTER_GROUP, { type: 'person', id: keyId }).data?.issuer;
 }
 
 export function whoAmI(services: Services, principal: Principal): Session {
@@ -67,7 +70,8 @@ export interface SignedIn {
  *
  * @throws ServiceError `rate-limited`, `unauthenticated`, or `node-not-ready` while the cluster is being formed
  */
-export function signIn(services: Services, tools: SessionTools, secret: string, address: string): SignedIn {
+export async function signIn(services: Services, tools: SessionTools, secret: string, request: LateRequest): Promise<SignedIn> {
+  const { address } = request;
   const { sources } = services;
   const nowMs = sources.nowMs();
   const waitMs = tools.limit.waitMs(address, nowMs);
@@ -77,10 +81,13 @@ export function signIn(services: Services, tools: SessionTools, secret: string, 
   requireFreshEnough(services.engine.view(CLUSTER_GROUP), services.staleMsMax);
   const linked = tools.links.redeem(secret, nowMs);
   const holder = linked === null ? null : services.refresh(linked);
-  const found =
+  let found: Settled =
     holder === null
       ? tools.authenticator.bySecret(secret)
       : ({ kind: 'known', principal: holder, applied: services.replicas.position(CLUSTER_GROUP) } as const);
+  const claim =
+    found.kind === 'known' ? null : tools.authenticator.claimOf({ authorization: undefined, apiKey: secret, cookie: undefined });
+  if (claim?.kind === 'key') found = (await services.lateCredentials.retry(claim, request)) ?? found;
   if (found.kind === 'unseeded') throw new ServiceError('node-not-ready', found.detail, { retryAfterMs: 1000 });
   if (found.kind !== 'known') {
     tools.limit.failed(address, nowMs);

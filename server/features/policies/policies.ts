@@ -17,6 +17,7 @@ import type {
 } from '../../../lib/contract/schemas/policies.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import type { DocumentRow, RequestRow } from '../../state/types.ts';
+import { linearizable } from '../../services/routing/linearizable.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { timeOf } from '../../services/rows.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
@@ -214,7 +215,8 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
   });
   const { revision, pending } = written.data;
   const version = formatVersion(CLUSTER_GROUP, written.position);
-  const effect = await effectOf(services, call, edit, delegations, stopped, false);
+  // A replica that is behind would report too few matches as all. A group that has not confirmed the change may have no leader to ask.
+  const effect = await effectOf(services, pending.length === 0 ? linearizable(call) : call, edit, delegations, stopped, false);
   const data = { path, revision, dryRun: false, pending: [...pending], version, approvers, links: relinked.links, ...effect };
   return { ...written, data: { ...data, warnings: [...warnings, ...relinked.warnings, ...effect.warnings] } };
 }

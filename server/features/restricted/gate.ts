@@ -5,39 +5,43 @@
 import { LRUCache } from 'lru-cache';
 import { type Restriction, isRestricted } from '../../../lib/contract/restricted.ts';
 import type { Query, QueryName } from '../../state/types.ts';
-import { maxWaitOf } from '../../services/routing/replica-reads.ts';
-import type { Waits } from '../../services/routing/waits.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Call } from '../../services/call.ts';
-import { ServiceError } from '../../services/errors.ts';
 import type { Rules } from '../../services/rules/rules.ts';
 import { canReveal } from '../../services/reveal-permission.ts';
 import type { ReadAudit } from './read-audit.ts';
 import { type Redaction, type ValueName, redactorOf } from './redact.ts';
 import type { GatedResult, GateFactory, ReadGate } from '../../services/routing/read-gate.ts';
 
-const RULES_POLL_MS = 10;
+type WaitForRules = Parameters<GateFactory>[1];
+
 /** Most characters of the names whose match with the patterns is cached. */
 const MATCHED_CHARS_MAX = 4 * 1024 * 1024;
 
 export function valueGate(audit: ReadAudit): GateFactory {
-  return (rules, waits) => new ValueGate(rules, waits, audit);
+  return (rules, waitForRules) => new ValueGate(rules, waitForRules, audit);
+}
+
+/** Epoch of the rules that decide who sees the values of a result. A caller is bound by all restrictions that are older than its access. */
+function epochOfValues({ guard = 0 }: { readonly guard?: number | undefined }, { principal }: Call): number {
+  return Math.max(guard, principal.rulesEpoch ?? 0);
 }
 
 class ValueGate implements ReadGate {
   readonly #rules: Rules;
-  readonly #waits: Waits;
+  readonly #waitForRules: WaitForRules;
   readonly #audit: ReadAudit;
   readonly #matched = new LRUCache<string, boolean>({ maxSize: MATCHED_CHARS_MAX, sizeCalculation: (_, name) => name.length + 32 });
   #matchedBy: readonly Restriction[] = [];
 
-  constructor(rules: Rules, waits: Waits, audit: ReadAudit) {
+  constructor(rules: Rules, waitForRules: WaitForRules, audit: ReadAudit) {
     this.#rules = rules;
-    this.#waits = waits;
+    this.#waitForRules = waitForRules;
     this.#audit = audit;
   }
 
   now<N extends QueryName, R extends GatedResult<N>>(query: Query<N>, result: R, call: Call): R | null {
-    if (!this.#rules.hasReached(result.guard ?? 0)) return null;
+    if (!this.#rules.hasReached(epochOfValues(result, call))) return null;
     if (this.#rules.restrictions.length === 0) return result;
     const revealed: ValueName[] = [];
     const passed = this.#redact(query, result, call, revealed);
@@ -46,8 +50,11 @@ class ValueGate implements ReadGate {
 
   /** @throws ServiceError `reveal-required`, `rules-not-reached`, `audit-unavailable` */
   async pass<N extends QueryName, R extends GatedResult<N>>(query: Query<N>, result: R, call: Call): Promise<R> {
-    if (redactorOf(query) === undefined) return result;
-    if (!this.#rules.hasReached(result.guard ?? 0)) await this.#waitForRules(result.guard ?? 0, call);
+    const hasValues = redactorOf(query) !== undefined;
+    // Only a write reads `default` on another node, which has then checked the caller.
+    const epoch = hasValues ? epochOfValues(result, call) : result.group === CLUSTER_GROUP ? 0 : (result.guard ?? 0);
+    if (!this.#rules.hasReached(epoch)) await this.#waitForRules(epoch, call);
+    if (!hasValues) return result;
     const revealed: ValueName[] = [];
     const passed = this.#redact(query, result, call, revealed);
     if (!this.#audit.defer(call, revealed)) await this.#audit.commit(call, revealed);
@@ -62,19 +69,6 @@ class ValueGate implements ReadGate {
       const result = await this.pass(query, await run({ ...query, restrictions }), call);
       if (restrictions === this.#rules.restrictions) return result;
     }
-  }
-
-  /** A node that is behind in `default` may not know yet that a value which it has read in another group is restricted. */
-  async #waitForRules(guard: number, call: Call): Promise<void> {
-    const deadlineMs = this.#waits.nowMs() + maxWaitOf(call);
-    await this.#waits.counted(async () => {
-      while (!this.#rules.hasReached(guard)) {
-        if (!(await this.#waits.pause(RULES_POLL_MS, deadlineMs, call.gone())))
-          throw new ServiceError('rules-not-reached', 'this node has not applied the latest policies yet: retry, or use another node', {
-            retryAfterMs: 100,
-          });
-      }
-    });
   }
 
   /** @param revealed receives the restricted values that stay in the result for the caller to see */

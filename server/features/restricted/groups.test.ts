@@ -47,12 +47,6 @@ test('a node sends no values until it has applied the policy', async () => {
   expect(await next()).toBe('compacted');
 });
 
-test('reads do not wait for policies in a cluster without restrictions', async () => {
-  const { api, next, viewer } = await behind({ protected: true });
-  expect((await api.get(entry('shop'), viewer)).json['value']).toBe('hunter2');
-  expect(await next()).toBe('change');
-});
-
 test('a group that is created later guards its reads too', async () => {
   const { late } = await behind({ restricted: ['k'] });
   late.holdApply(false);

@@ -73,13 +73,13 @@ export class ShardJob {
   /** @returns whether every group enforces the newest rules */
   async #tellRules(registry: Registry): Promise<boolean> {
     const { ports, onFailure } = this.#options;
-    const { data: epoch = 0, guard } = (await ports.read(DEFAULT_GROUP, { type: 'guard' }, 0)) ?? {};
+    const { data: epoch = 0, restricts } = (await ports.read(DEFAULT_GROUP, { type: 'guard' }, 0)) ?? {};
     let isTold = true;
     for (const { id, state } of registry.groups) {
       if (state === 'retired' || (this.#told.get(id) ?? 0) >= epoch) continue;
       if (!ports.leads()) return false;
       try {
-        if (await sendEpoch(ports, id, epoch, guard !== undefined)) this.#told.set(id, epoch);
+        if (await sendEpoch(ports, id, epoch, restricts)) this.#told.set(id, epoch);
         else isTold = false;
       } catch (error) {
         isTold = false;

@@ -268,7 +268,7 @@ describe('answers that span groups', () => {
 });
 
 describe('a node without a replica of a group', () => {
-  test('lets another one answer, once', async () => {
+  test('lets another one answer, also a relayed request', async () => {
     bed().apis.cluster.engine('n1').without.add('g');
     const made = await bed().api.post('/api/v1/cluster/groups', { id: 'g', members: ['n2', 'n3'] }, { url: bed().urls[1] });
     expect(made.status).toBe(201);
@@ -283,7 +283,7 @@ describe('a node without a replica of a group', () => {
       await bed().api.get(entry('nothing/here'), { url: bed().urls[1], headers: { 'x-confman-node': 'n1' } }),
       'entry-not-found',
     );
-    expectProblem(await bed().api.get(entry('a'), { url: bed().urls[1], headers: { 'x-confman-node': 'n1' } }), 'group-unreachable');
+    expect((await bed().api.get(entry('a'), { url: bed().urls[1], headers: { 'x-confman-node': 'n1' } })).json['value']).toBe('1');
   });
 });
 

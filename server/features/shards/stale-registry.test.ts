@@ -192,17 +192,14 @@ describe('a precondition with the version of a group that this node does not kno
     const version = String((await put('1')).json['version']);
     const request = { url: bed().urls[2], headers: { 'x-confman-max-wait': '60ms', 'if-match': `"${version}"` } };
     const batch = { operations: [{ op: 'put', key: 'k', value: '3', ifMatch: version }] };
+    expect((await bed().api.put(`${entry('ta')}?dryRun=true`, { value: '2' }, request)).json['dryRun']).toBe(true);
+    expect((await bed().api.put(entry('ta'), { value: '2' }, request)).json['revision']).toBe(2);
     for (const answer of [
-      await bed().api.put(entry('ta'), { value: '2' }, request),
-      await bed().api.put(`${entry('ta')}?dryRun=true`, { value: '2' }, request),
       await bed().api.delete(entry('ta'), request),
       await bed().api.post(`${entry('ta')}/restore`, { revision: 1 }, request),
       await bed().api.post('/api/v1/namespaces/ta/batch', batch, { url: bed().urls[2], headers: { 'x-confman-max-wait': '60ms' } }),
     ])
-      expect([answer.status, answer.json['retryable']], answer.text).toEqual([503, true]);
-    const waiting = bed().api.put(entry('ta'), { value: '2' }, { ...request, headers: { 'if-match': `"${version}"` } });
-    hold(false);
-    expect((await waiting).json['revision']).toBe(2);
+      expectProblem(answer, 'version-conflict');
     const unknown = { ...request, headers: { 'if-match': '"nowhere=1:1"' } };
     expectProblem(await bed().api.put(entry('ta'), { value: '2' }, unknown), 'invalid-version-token');
   });

@@ -53,6 +53,7 @@ export const readerRoutes = [
     path: '/api/v1/readers',
     right: 'read',
     kind: 'node',
+    whenBehind: 'forward',
     summary: 'Report the version that a watcher uses',
     description:
       'Until then, a watcher that was sent a change counts as unconfirmed. With `rollout`, a selected instance reports on a candidate.',

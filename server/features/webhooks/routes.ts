@@ -95,6 +95,7 @@ export const webhookRoutes = [
     path: `${WEBHOOKS}/:name/test`,
     right: 'admin',
     kind: 'node',
+    whenBehind: 'forward',
     summary: 'Send a test event to a webhook',
     description: 'The responding node sends `webhook.test` once, even if the webhook is paused.',
     answers: { 200: { description: 'The result, also of a failed delivery', schema: schemas.WebhookDelivery } },

@@ -14,6 +14,7 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { urlFault } from '../../services/outbound/rules.ts';
+import { requireStillAuthorized } from '../../services/reauthorize.ts';
 import { timeOf } from '../../services/rows.ts';
 import { changeDocument, readDocument, requireDocuments } from '../../services/rules/documents.ts';
 import { deliver, SECRET_PREFIX } from './message.ts';
@@ -196,7 +197,8 @@ export function pauseAfterFailures(services: Services, call: WriteCall, target: 
 /** Sends a test message from this node, even if the webhook is paused. */
 export async function testWebhook(services: Services, call: Call, name: string, origin: string): Promise<WebhookDelivery> {
   requireCluster(call.principal);
-  const hook = existing(name, storedOf(services.engine, (await readDocument(services, linearizable(call), 'webhook', name)).data.document));
+  await requireStillAuthorized(services, call);
+  const hook = existing(name, storedOf(services.engine, (await readDocument(services, call, 'webhook', name)).data.document));
   const data = { namespace: null, key: null, actor: call.principal.name, message: name, url: `${origin}/webhooks` };
   const message = { id: `msg_${drawId(services)}`, type: 'webhook.test', timestamp: timeOf(services.sources.nowMs()), data };
   const body = hook.format === 'slack' ? { text: slackLine(message, null) } : message;

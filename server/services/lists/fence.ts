@@ -37,7 +37,8 @@ export async function fenced<T>(
     // A caller that will not wait for a version still gets the time of a round trip.
     const read = await run(linearizable({ ...call, consistency: { ...call.consistency, maxWaitMs: maxWaitMs === 0 ? null : maxWaitMs } }));
     for (const { name, number } of due)
-      if (remote.isHere(group) && read.group === group && number < Infinity) known.set(`${group} ${name}`, number);
+      if (remote.isHere(group) && read.replica === undefined && read.group === group && number < Infinity)
+        known.set(`${group} ${name}`, number);
     return { ...read, mode: mode ?? (token.length > 0 ? 'read-your-writes' : 'eventual') };
   } catch (error) {
     if (isStale()) return run(call);

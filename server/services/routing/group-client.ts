@@ -4,6 +4,7 @@ import { type Engine, type ProposeOutcome, ReplicaUnavailableError } from '../..
 import type { CommandBody, Query, QueryName, ReadAnswer } from '../../state/types.ts';
 import type { Call } from '../call.ts';
 import { GroupMoved, LeaderRedirect, ServiceError } from '../errors.ts';
+import type { Lag } from './lag.ts';
 import { wholeGroup } from './placement.ts';
 import type { RemoteGroups } from './remote.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
@@ -52,6 +53,7 @@ export function systemCall(stopping: AbortSignal): Call {
 
 export interface EngineGroupClientOptions {
   readonly engine: Engine;
+  readonly lag: Lag;
   readonly remote: RemoteGroups;
   readonly tickMs: () => number;
   readonly stopping: AbortSignal;
@@ -59,12 +61,14 @@ export interface EngineGroupClientOptions {
 
 export class EngineGroupClient implements GroupClient {
   readonly #engine: Engine;
+  readonly #lag: Lag;
   readonly #remote: RemoteGroups;
   readonly #tickMs: () => number;
   readonly #call: Call;
 
-  constructor({ engine, remote, tickMs, stopping }: EngineGroupClientOptions) {
+  constructor({ engine, lag, remote, tickMs, stopping }: EngineGroupClientOptions) {
     this.#engine = engine;
+    this.#lag = lag;
     this.#remote = remote;
     this.#tickMs = tickMs;
     this.#call = systemCall(stopping);
@@ -94,7 +98,7 @@ export class EngineGroupClient implements GroupClient {
 
   async read<N extends QueryName>(group: string, query: Query<N>, index: number): Promise<ReadAnswer<N> | null> {
     return this.#trying(async () => {
-      if (!this.#remote.isHere(group)) return this.#elsewhere(group, query);
+      if (!this.#remote.isHere(group) || (await this.#lag.isBehind(group, index, this.#call.gone()))) return this.#elsewhere(group, query);
       const waited = await this.#engine.waitApplied(group, index, { timeoutMs: WAIT_MS, signal: this.#call.gone() });
       return waited.kind === 'applied' ? this.#engine.scan(group, query) : this.#elsewhere(group, query);
     });

@@ -14,7 +14,8 @@ import { DEFAULT_GROUP, EMPTY_TOKEN, type Token, type TokenElement } from '../..
 import type { Engine } from '../../engine/types.ts';
 import type { Call } from '../call.ts';
 import { type GroupMoved, ServiceError } from '../errors.ts';
-import { confirmRegistry } from './registry-wait.ts';
+import type { Lag } from './lag.ts';
+import { confirmRegistry, type RegistryParts } from './registry-wait.ts';
 import type { RemoteGroups } from './remote.ts';
 import type { Demand, ShardMap } from './shard-map.ts';
 import type { Waits } from './waits.ts';
@@ -50,16 +51,18 @@ export class PlacementResolver {
   readonly #engine: Engine;
   readonly #map: ShardMap;
   readonly #waits: Waits;
+  readonly #lag: Lag;
   readonly #remote: Pick<RemoteGroups, 'committed'>;
   /** Index per group up to which the registry here knows every move by which the group took something over. */
   readonly #told = new Map<string, { readonly index: number; readonly ownershipIndex: number }>();
   /** Commit index of each group when the registry was last confirmed: the registry here covers every version up to it. */
   readonly #confirmed = new Map<string, number>();
 
-  constructor(engine: Engine, map: ShardMap, waits: Waits, remote: Pick<RemoteGroups, 'committed'>) {
+  constructor({ engine, map, waits, lag }: RegistryParts, remote: Pick<RemoteGroups, 'committed'>) {
     this.#engine = engine;
     this.#map = map;
     this.#waits = waits;
+    this.#lag = lag;
     this.#remote = remote;
   }
 
@@ -135,6 +138,7 @@ export class PlacementResolver {
     const { epoch } = this.#map;
     this.#map.refresh();
     if (this.#map.epoch !== epoch && this.#map.place(namespace) !== group) return;
+    await this.#lag.forwardIfBehind(call);
     if (await this.#waits.pause(HOLD_MS, deadlineMs, call.gone())) return;
     throw movedError(namespace, this.#map.epoch);
   }
@@ -174,7 +178,7 @@ export class PlacementResolver {
 
   async #confirm(token: Token, call: Call, deadlineMs: number, settled: () => boolean, about = token): Promise<void> {
     const known = token.map(({ group }) => [group, this.#remote.committed(group)] as const);
-    const parts = { engine: this.#engine, map: this.#map, waits: this.#waits };
+    const parts = { engine: this.#engine, map: this.#map, waits: this.#waits, lag: this.#lag };
     const isConfirmed = await this.#waits.counted(() => confirmRegistry(parts, { token, about, call, deadlineMs, settled }));
     if (isConfirmed) for (const [group, index] of known) this.#confirmed.set(group, index);
   }

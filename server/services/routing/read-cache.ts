@@ -168,11 +168,11 @@ export class ReadCache {
     const { json, ownershipIndex } = item;
     const position = readAt.index < checked.index ? checked.position : null;
     const applied = position ?? readAt;
-    if (json === null) return { applied, data: null, ownershipIndex, guard: item.guard };
+    const guard = position === null ? item.guard : checked.guard;
+    if (json === null) return { applied, data: null, ownershipIndex, guard };
     const [text, bytes] = Buffer.isBuffer(json) ? [json, json.length] : [this.#blocks().read(json), json.bytes];
     const { group } = item.shelf;
     const data = (item.variant === '' ? parseEntry(group, text) : parseList(group, text, item.exists)) as AnswerOf<N>;
-    const guard = position === null ? item.guard : checked.guard;
     return { applied, data, ownershipIndex, guard, rendered: { text, bytes, findings: item } };
   }
 

@@ -82,6 +82,17 @@ export function quorumNotReached(engine: Engine, group: string): ServiceError {
   });
 }
 
+/** The problem of a linearizable read whose index the leader has confirmed, but this node has not applied. */
+export function quorumBehind(engine: Engine, group: string): ServiceError {
+  const { nodeId: node } = engine;
+  const detail = `${node} is behind in ${group}, and did not catch up in time for a linearizable read: use another node`;
+  return new ServiceError('read-index-timeout', detail, {
+    leader: engine.view(group).leader?.node ?? null,
+    node,
+    retryAfterMs: RETRY_AFTER_MS,
+  });
+}
+
 /**
  * The end of a read at its deadline: `failure`, or the leader's address if `On-Timeout` asks for it. A relayed request is not sent on
  * again.
@@ -91,5 +102,5 @@ export function afterTimeout(engine: Engine, group: string, call: Call, failure:
   const { leader } = engine.view(group);
   if (onTimeout === 'fail' || leader === null || leader.node === engine.nodeId) return failure;
   if (onTimeout === 'redirect') return new LeaderRedirect(leader);
-  return call.relayed ? failure : new LeaderForward(leader.node, failure);
+  return call.relayed ? failure : new LeaderForward(leader, failure);
 }

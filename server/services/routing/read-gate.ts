@@ -1,7 +1,13 @@
 /** The gate that the result of every read passes. The feature `restricted` implements it. */
+import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
+import type { Engine } from '../../engine/types.ts';
 import type { AnswerOf, Query, QueryName } from '../../state/types.ts';
 import type { Call, ReadResult } from '../call.ts';
 import type { Rules } from '../rules/rules.ts';
+import { ServiceError } from '../errors.ts';
+import type { Lag } from './lag.ts';
+import { afterTimeout } from './read-errors.ts';
+import { maxWaitOf } from './replica-reads.ts';
 import type { Waits } from './waits.ts';
 
 type HasValue<T> = T extends readonly (infer Item)[]
@@ -14,7 +20,8 @@ type HasValue<T> = T extends readonly (infer Item)[]
 type Exempt = 'deleted' | 'lastDeletions' | 'rangeRows' | 'archiveRows' | 'rewritePage';
 export type ValueQueryName = Exclude<{ [N in QueryName]: true extends HasValue<AnswerOf<N>> ? N : never }[QueryName], Exempt>;
 
-export type GatedResult<N extends QueryName> = Pick<ReadResult<AnswerOf<N>>, 'data' | 'guard' | 'rendered' | 'restricted'>;
+export type GatedResult<N extends QueryName> = Pick<ReadResult<AnswerOf<N>>, 'data' | 'guard' | 'rendered' | 'restricted'> &
+  Partial<Pick<ReadResult<AnswerOf<N>>, 'group'>>;
 
 export interface ReadGate {
   /** Like `pass`, but returns null if that would have to wait. This is the hot path. */
@@ -25,4 +32,31 @@ export interface ReadGate {
   read<N extends QueryName, R extends GatedResult<N>>(query: Query<N>, call: Call, run: (query: Query<N>) => Promise<R>): Promise<R>;
 }
 
-export type GateFactory = (rules: Rules, waits: Waits) => ReadGate;
+export type GateFactory = (rules: Rules, waitForRules: (epoch: number, call: Call) => Promise<void>) => ReadGate;
+
+/**
+ * Waits for the rules that another group has seen. Without them, this node may not know that a value is restricted, or that its reader has
+ * lost access.
+ *
+ * @throws ServiceError `rules-not-reached`
+ */
+export async function waitForRules(
+  { engine, lag, rules, waits }: { readonly engine: Engine; readonly lag: Lag; readonly rules: Rules; readonly waits: Waits },
+  epoch: number,
+  call: Call,
+): Promise<void> {
+  await lag.forwardIfBehind(call, epoch);
+  // A request that has written can only add details to its response.
+  const givesUp = call.fallback?.action === 'read-remotely' && (await lag.isBehind(DEFAULT_GROUP, epoch, call.gone()));
+  const timeoutMs = givesUp ? 0 : maxWaitOf(call);
+  const ends = waits.signal(call.gone());
+  try {
+    await waits.counted(async () => engine.waitApplied(DEFAULT_GROUP, epoch, { timeoutMs, signal: ends.signal }));
+  } finally {
+    ends.release();
+  }
+  waits.throwIfEnded(call.gone());
+  if (rules.hasReached(epoch)) return;
+  const detail = `${engine.nodeId} has not applied the latest policies and revocations yet: retry, or use another node`;
+  throw afterTimeout(engine, DEFAULT_GROUP, call, new ServiceError('rules-not-reached', detail, { retryAfterMs: 100 }));
+}

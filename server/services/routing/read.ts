@@ -6,6 +6,8 @@ import type { Engine } from '../../engine/types.ts';
 import type { AnswerOf, Query, QueryName, ReadAnswer } from '../../state/types.ts';
 import type { Call, ReadResult } from '../call.ts';
 import { GroupMoved } from '../errors.ts';
+import { ReplicaBehind } from './lag.ts';
+import { linearizable } from './linearizable.ts';
 import { CLUSTER_GROUP, type RequestPlacement, type PlacementResolver, tokenOfRead } from './placement.ts';
 import type { RemoteGroups } from './remote.ts';
 import { type ReplicaReads, maxWaitOf } from './replica-reads.ts';
@@ -71,9 +73,15 @@ export class Reads {
 
   async #at<N extends QueryName>(place: RequestPlacement, how: How, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
     const { gate, remote, replicas } = this.#parts;
-    return gate.read(query, call, (asked) =>
-      remote.isHere(place.group) ? replicas[how](place, asked, call) : remote.read(place, asked, call),
-    );
+    return gate.read(query, call, async (asked) => {
+      if (!remote.isHere(place.group)) return remote.read(place, asked, call);
+      try {
+        return await replicas[how](place, asked, call);
+      } catch (error) {
+        if (!(error instanceof ReplicaBehind)) throw error;
+        return remote.read(place, asked, linearizable(call));
+      }
+    });
   }
 
   /** The call with the time that is left until `deadlineMs`. */

@@ -4,14 +4,16 @@ import { checkHistory } from '../../consistency/token-check.ts';
 import type { Engine } from '../../engine/types.ts';
 import type { Call } from '../call.ts';
 import { ClientGone, type ServiceError } from '../errors.ts';
+import type { Lag } from './lag.ts';
 import { afterTimeout, notReached, notReady, refusalError, stoppingError } from './read-errors.ts';
 import type { ShardMap } from './shard-map.ts';
 import type { Waits } from './waits.ts';
 
 const RETRY_MS = 20;
 
-interface Parts {
+export interface RegistryParts {
   readonly engine: Engine;
+  readonly lag: Lag;
   readonly map: ShardMap;
   readonly waits: Waits;
 }
@@ -34,7 +36,7 @@ interface Asked {
  * @throws ServiceError for a token that no registry of this cluster can have issued, and at the deadline
  */
 export async function confirmRegistry(
-  { engine, map, waits }: Parts,
+  { engine, lag, map, waits }: RegistryParts,
   { token, about = token, call, deadlineMs, settled }: Asked,
 ): Promise<boolean> {
   refuseForeign(engine, token);
@@ -45,6 +47,7 @@ export async function confirmRegistry(
     if (asked.kind === 'aborted') throw new ClientGone();
     if (asked.kind === 'stopping') throw stoppingError();
     if (asked.kind === 'ok') {
+      await lag.forwardIfBehind(call, asked.index);
       const applied = await engine.waitApplied(DEFAULT_GROUP, asked.index, { timeoutMs: waits.restMs(deadlineMs), signal: gone });
       if (applied.kind === 'stopping') throw stoppingError();
       if (applied.kind === 'aborted') throw new ClientGone();

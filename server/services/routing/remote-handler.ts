@@ -1,6 +1,6 @@
 /**
  * Answers questions of other nodes to the replicas of this one (`remote.ts` asks them). The asking node has authenticated the caller and
- * checked its rights.
+ * checked its rights, but may not know of a revocation yet.
  */
 import { parseToken } from '../../../lib/contract/token.ts';
 import { decodePrincipal } from '../../auth/principal.ts';
@@ -9,6 +9,7 @@ import { stalenessFault } from './staleness.ts';
 import type { Call } from '../call.ts';
 import type { Services } from '../context.ts';
 import { GroupMoved, LeaderRedirect, asServiceError } from '../errors.ts';
+import { narrowedCaller } from '../reauthorize.ts';
 import type { RequestPlacement } from './placement.ts';
 import type { RemoteRequest, RemoteResponse } from './remote.ts';
 import { maxWaitOf } from './replica-reads.ts';
@@ -48,6 +49,8 @@ async function toldOf(
   try {
     if (query !== undefined) {
       const { rendered: _, ...read } = await replicas.scan(await placeOf(services, target, call), query, call);
+      // A caller who has lost only some permissions is checked by the asking node, once that has the rules that this state has seen.
+      narrowedCaller(services, call);
       return { kind: 'read', read: { ...read, replica: describe(target.group, read.waitedMs, read.applied.index) } };
     }
     if (propose === undefined) throw new TypeError('neither a query nor a command was relayed');

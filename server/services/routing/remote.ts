@@ -2,7 +2,7 @@
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import { PROBLEMS, type ProblemCode } from '../../../lib/contract/problems.ts';
 import { DEFAULT_GROUP, formatToken } from '../../../lib/contract/token.ts';
-import { encodePrincipal } from '../../auth/principal.ts';
+import { encodePrincipal, type Principal } from '../../auth/principal.ts';
 import type { Engine, ProposedCommand, ProposeOptions, ProposeOutcome, RelayRequest } from '../../engine/types.ts';
 import type { AnswerOf, Query, QueryName } from '../../state/types.ts';
 import type { Call, ReadResult } from '../call.ts';
@@ -104,8 +104,6 @@ export class RemoteGroups {
     timeoutMs: number,
   ): Promise<RemoteResponse | null> {
     const { group, namespace, appliedMin } = place;
-    // Questions are relayed once only: a relayed one is answered here or fails.
-    if (call.relayed) throw this.#unreachable(group);
     const consistency = { ...call.consistency, token: formatToken(call.consistency.token) };
     const asked: RemoteRequest = { target: { group, namespace, appliedMin }, requestId: call.requestId, consistency, ...what };
     const request: RelayRequest = {
@@ -113,7 +111,7 @@ export class RemoteGroups {
       url: '/',
       headers: {},
       body: Buffer.from(JSON.stringify(asked)),
-      principal: encodePrincipal(call.principal),
+      principal: encodePrincipal(withAuthenticatedIndex(this.#engine, call.principal)),
     };
     for (const node of await this.#candidates(group, what.propose !== undefined || call.consistency.mode === 'linearizable')) {
       const outcome = await this.#engine.relay(node, request, { timeoutMs, signal: call.gone() });
@@ -152,6 +150,12 @@ export class RemoteGroups {
       retryAfterMs: 250,
     });
   }
+}
+
+/** A principal for another node, which authenticates it again if it has applied at least as much. */
+export function withAuthenticatedIndex(engine: Pick<Engine, 'view'>, principal: Principal): Principal {
+  if (principal.keyId === '' || principal.isImpersonated === true) return principal;
+  return { ...principal, authenticatedIndex: Math.max(principal.authenticatedIndex ?? 0, engine.view(DEFAULT_GROUP).appliedIndex) };
 }
 
 function failureOf(told: RemoteResponse, group: string): Error {

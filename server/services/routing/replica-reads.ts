@@ -17,9 +17,19 @@ import type { Call, ReadResult } from '../call.ts';
 import { ClientGone, GroupMoved, type ServiceError } from '../errors.ts';
 import { CommitIndexPoller } from './commit-index-poller.ts';
 import type { Registration } from './commit-index-poller.ts';
+import type { Lag } from './lag.ts';
 import type { RequestPlacement } from './placement.ts';
 import { type CachedAnswer, ReadCache } from './read-cache.ts';
-import { afterTimeout, movedNotReached, notReached, notReady, quorumNotReached, refusalError, stoppingError } from './read-errors.ts';
+import {
+  afterTimeout,
+  movedNotReached,
+  notReached,
+  notReady,
+  quorumBehind,
+  quorumNotReached,
+  refusalError,
+  stoppingError,
+} from './read-errors.ts';
 import { requireFreshEnough } from './staleness.ts';
 import type { ServiceSettings } from '../settings.ts';
 import { TermCache } from './term-cache.ts';
@@ -38,6 +48,7 @@ interface Plan {
 export class ReplicaReads {
   readonly #engine: Engine;
   readonly #waits: Waits;
+  readonly #lag: Lag;
   readonly #defaultMode: ConsistencyMode;
   readonly #inquiries = new Map<string, CommitIndexPoller>();
   readonly #proofs: TermCache;
@@ -45,9 +56,15 @@ export class ReplicaReads {
   readonly #staleMsMax: number;
   #belowFloor = 0;
 
-  constructor(engine: Engine, waits: Waits, settings: Pick<ServiceSettings, 'defaultConsistency' | 'readCacheBytes' | 'staleMsMax'>) {
+  constructor(
+    engine: Engine,
+    waits: Waits,
+    lag: Lag,
+    settings: Pick<ServiceSettings, 'defaultConsistency' | 'readCacheBytes' | 'staleMsMax'>,
+  ) {
     this.#engine = engine;
     this.#waits = waits;
+    this.#lag = lag;
     this.#defaultMode = settings.defaultConsistency;
     this.#staleMsMax = settings.staleMsMax;
     this.#proofs = new TermCache(engine);
@@ -201,7 +218,7 @@ export class ReplicaReads {
         if (outcome.kind === 'aborted') throw new ClientGone();
         if (outcome.kind === 'stopping') throw stoppingError();
         const again = outcome.kind !== 'timeout' && (await this.#waits.pause(LEADER_RETRY_MS, deadlineMs, call.gone()));
-        if (!again) throw afterTimeout(this.#engine, group, call, this.#notConfirmed(place, call));
+        if (!again) throw afterTimeout(this.#engine, group, call, this.#notConfirmed(place, call, quorumNotReached));
       }
     });
   }
@@ -214,6 +231,7 @@ export class ReplicaReads {
     const { group, elements } = place;
     const missing = elements.filter((element) => this.#judge(group, element, this.#engine.view(group).appliedIndex) === 'wait');
     const index = missing.reduce((max, element) => Math.max(max, safeIndex(element.index)), floor);
+    if (call.fallback !== undefined) await this.#lag.divertRead(group, index, call);
     const restMs = this.#waits.restMs(deadlineMs);
     if (restMs < WAIT_MS_MIN) {
       // This read does not wait, but a replica that knows of its readers applies sooner, which helps the next one.
@@ -250,17 +268,17 @@ export class ReplicaReads {
     const { group, appliedMin } = place;
     const failure = (): ServiceError => {
       if (missing.length > 0) return notReached(this.#engine, group, this.position(group), missing, reasonOf(registrations));
-      if (this.#engine.view(group).appliedIndex >= appliedMin) return this.#notConfirmed(place, call);
+      if (this.#engine.view(group).appliedIndex >= appliedMin) return this.#notConfirmed(place, call, quorumBehind);
       return movedNotReached(this.#engine, group, this.position(group), appliedMin);
     };
     return afterTimeout(this.#engine, group, call, failure());
   }
 
   /**
-   * The problem of a read that needed a quorum and did not get one: the caller asked for it, or its token names versions in other groups.
+   * The problem of a read that needed the state of a quorum and did not get it: the caller asked for it, or its token names versions in other groups.
    */
-  #notConfirmed({ group, unexplained }: RequestPlacement, call: Call): ServiceError {
-    if (unexplained.length === 0 || call.consistency.mode === 'linearizable') return quorumNotReached(this.#engine, group);
+  #notConfirmed({ group, unexplained }: RequestPlacement, call: Call, problem: typeof quorumNotReached): ServiceError {
+    if (unexplained.length === 0 || call.consistency.mode === 'linearizable') return problem(this.#engine, group);
     const reason = `it is not certain yet that ${group} still keeps the namespace`;
     return notReached(this.#engine, group, this.position(group), unexplained, reason);
   }

@@ -3,6 +3,7 @@ import type { Engine } from '../../engine/types.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 import { EngineGroupClient } from './group-client.ts';
 import type { ServiceSettings } from '../settings.ts';
+import { Lag } from './lag.ts';
 import { PlacementResolver } from './placement.ts';
 import { Reads } from './read.ts';
 import { RemoteGroups } from './remote.ts';
@@ -10,11 +11,12 @@ import { ReplicaReads } from './replica-reads.ts';
 import { ShardMap } from './shard-map.ts';
 import { Waits } from './waits.ts';
 import { Rules } from '../rules/rules.ts';
-import type { GateFactory, ReadGate } from './read-gate.ts';
+import { type GateFactory, type ReadGate, waitForRules } from './read-gate.ts';
 
 export interface Routing {
   readonly engine: Engine;
   readonly waits: Waits;
+  readonly lag: Lag;
   /** Registry of groups and routes, as this node has applied it. */
   readonly map: ShardMap;
   readonly places: PlacementResolver;
@@ -47,11 +49,12 @@ export function createRouting(
   const waits = new Waits(settings.waitersMax, tickMs);
   const map = new ShardMap(engine, tickMs);
   const remote = new RemoteGroups(engine, map, tickMs);
-  const places = new PlacementResolver(engine, map, waits, remote);
-  const replicas = new ReplicaReads(engine, waits, settings);
+  const lag = new Lag(engine);
+  const places = new PlacementResolver({ engine, map, waits, lag }, remote);
+  const replicas = new ReplicaReads(engine, waits, lag, settings);
   const rules = new Rules(engine, tickMs);
-  const gate = createGate(rules, waits);
+  const gate = createGate(rules, async (epoch, call) => waitForRules({ engine, lag, rules, waits }, epoch, call));
   const reads = new Reads({ engine, map, places, replicas, remote, waits, gate });
-  const groupClient = (stopping: AbortSignal): GroupClient => new EngineGroupClient({ engine, remote, tickMs, stopping });
-  return { engine, groupClient, waits, map, places, reads, replicas, remote, rules, gate, staleMsMax: settings.staleMsMax };
+  const groupClient = (stopping: AbortSignal): GroupClient => new EngineGroupClient({ engine, lag, remote, tickMs, stopping });
+  return { engine, groupClient, waits, lag, map, places, reads, replicas, remote, rules, gate, staleMsMax: settings.staleMsMax };
 }

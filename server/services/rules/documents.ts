@@ -24,6 +24,7 @@ export async function requireDocuments(
   needed: number = PEOPLE_LEVEL,
   group: string = CLUSTER_GROUP,
 ): Promise<void> {
+  if (services.engine.view(group).level < needed) await services.lag.forwardIfBehind(call);
   if (await reachesLevel(services, call, group, needed)) return;
   const { level } = services.engine.view(group);
   throw new ServiceError(
@@ -97,6 +98,8 @@ export async function changeDocument(
   const latest = linearizable(call);
   for (let attempt = 1; ; attempt += 1) {
     const { epoch, document } = (await readDocument(services, latest, kind, name)).data;
+    // The document may come from the leader.
+    if (!services.rules.hasReached(epoch)) await services.rules.reach(epoch, { deadlineMs, gone: call.gone() });
     const change = await judge(document?.content === null ? null : document);
     const body = { type: 'put-document', kind, name, expectedEpoch: epoch, ...change } as const;
     const written = await writeCommand(services, call, { namespace: null, body, frees: false }, deadlineMs);

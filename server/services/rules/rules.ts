@@ -111,6 +111,11 @@ export class Rules {
     return epoch;
   }
 
+  /** The result of the last call of `epoch`, which costs nothing. */
+  get knownEpoch(): number {
+    return this.#epoch;
+  }
+
   /** Whether this node has applied the rules of an epoch. */
   hasReached(epoch: number): boolean {
     if (this.epoch() >= epoch) return true;

@@ -7,6 +7,7 @@ import type { Applied, CommandBody, CommandResult, Precondition } from '../../st
 import type { Call, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { LeaderRedirect, ServiceError } from '../errors.ts';
+import { markProposed } from '../routing/lag.ts';
 import { CLUSTER_GROUP, type RequestPlacement } from '../routing/placement.ts';
 import { stoppingError } from '../routing/read-errors.ts';
 import { clusterWriteEpoch } from '../reauthorize.ts';
@@ -52,7 +53,7 @@ export async function writeCommand(
   request: WriteRequest,
   deadlineMs = writeDeadline(services, call),
 ): Promise<Written> {
-  const { checkWrite, places, rules, sources, waits } = services;
+  const { checkWrite, lag, places, rules, sources, waits } = services;
   const { checkReplay, encryptBody, encryptIdempotency } = services.encryption;
   const { namespace, frees, right, pointerTo } = request;
   const key = call.write.idempotencyKey ?? generateKey(sources);
@@ -78,6 +79,7 @@ export async function writeCommand(
     const options = { timeoutMs, forward: call.write.forward, frees, after };
     const outcome = await propose(services, place, command, options, call, deadlineMs);
     if (outcome.kind === 'key-changed') {
+      await lag.forwardIfBehind(call, outcome.epoch);
       await rules.reach(outcome.epoch, { deadlineMs, gone: call.gone() });
       continue;
     }
@@ -86,14 +88,21 @@ export async function writeCommand(
     const { data } = written;
     // The rules have changed since the command was judged. Whoever changes the rules themselves judges anew in their own loop.
     if (data.kind === 'refused' && data.code === 'rules-changed' && body.type !== 'put-document') {
+      await lag.forwardIfBehind(call, data.epoch);
       await rules.reach(data.epoch, { deadlineMs, gone: call.gone() });
       // The group enforces this epoch already, but this node does not know yet that commands may carry one.
       if (data.epoch <= epoch) await waits.pause(AGAIN_MS, deadlineMs, call.gone());
       continue;
     }
     // The group does not keep the namespace and has done nothing: the same command goes to the group that keeps it next.
-    if (namespace !== null && written.data.kind === 'moved') await places.hold(namespace, { group }, call, deadlineMs);
-    else return written;
+    if (namespace !== null && data.kind === 'moved') {
+      await places.hold(namespace, { group }, call, deadlineMs);
+      continue;
+    }
+    const isRetried = data.kind === 'refused' && (data.code === 'rules-changed' || data.code === 'type-changed');
+    if (!isRetried) markProposed(call, data.kind.endsWith('refused') ? null : { idempotencyKey: key });
+    // An engine may send a command twice. With a key of its own, this request is still the first one.
+    return written.replayed && call.write.idempotencyKey === null ? { ...written, replayed: false } : written;
   }
 }
 

@@ -39,7 +39,7 @@ export class Gateway {
     const remote = { isHere: () => true } as Pick<RemoteGroups, 'isHere'> as RemoteGroups;
     const stopping = new AbortController().signal;
     const driver = new ShardJob({
-      ports: new EngineGroupClient({ engine: this.engine.whole, remote, tickMs, stopping }),
+      ports: new EngineGroupClient({ engine: this.engine.whole, lag: access.lag, remote, tickMs, stopping }),
       onProgress: progress,
       onRetired: () => undefined,
       onFailure: (_move, error) => failed(error),

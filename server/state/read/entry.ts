@@ -32,7 +32,7 @@ export function prepareEntry({ sqlite, db }: Connection, keyring: Keyring): (que
     appliedIndex: meta.appliedIndex,
     ownershipIndex: meta.ownershipIndex,
     deletionsIndex: meta.deletionsIndex,
-    readGuard: meta.readGuard,
+    guard: meta.guard,
     headRevision: entries.revision,
     id: revisions.id,
     namespace: revisions.namespace,
@@ -70,17 +70,16 @@ export function prepareEntry({ sqlite, db }: Connection, keyring: Keyring): (que
   return ({ namespace, key }) => {
     const row = must(select.get({ namespace, key }), 'a state has its meta row');
     const applied = { term: row.appliedTerm, index: row.appliedIndex };
-    const { ownershipIndex } = row;
-    if (row.headRevision === null) return { applied, ownershipIndex, data: null };
+    const { ownershipIndex, guard } = row;
+    if (row.headRevision === null) return { applied, ownershipIndex, guard, data: null };
     const isUnsure = row.deletionsIndex > 0;
     if (row.value === null) {
       // An entry that a move has left behind may refer to a purged revision. The reader then finds that the namespace has moved.
-      if (row.id !== null && row.hash === null && ownershipIndex > 0) return { applied, ownershipIndex, data: null };
+      if (row.id !== null && row.hash === null && ownershipIndex > 0) return { applied, ownershipIndex, guard, data: null };
       throw new StateCorruptionError(`the newest revision of ${namespace} ${key} is not where its entry says`);
     }
     // The join has found a revision, so none of its columns is null.
     const revision = row as typeof row & Parameters<typeof entryRow>[0];
-    const guard = row.readGuard > 0 ? row.readGuard : undefined;
     return {
       applied,
       ownershipIndex,

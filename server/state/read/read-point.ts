@@ -17,7 +17,8 @@ export interface ReadPoint {
   readonly historyFloorIndex: number;
   /** Index at which the group's set of namespaces last changed; 0 if it never did. */
   readonly ownershipIndex: number;
-  /** As `meta.readGuard`. */
+  /** As `meta.guard` and `meta.readGuard`. */
+  readonly guard: number;
   readonly readGuard: number;
   /** Number that every entry's last change has at least; 0 below level 3. */
   readonly changeFloor: number;
@@ -34,6 +35,7 @@ export function prepareReadPoint({ sqlite, db }: Connection, kept: OwnedRanges, 
     auditFloorIndex: meta.auditFloorIndex,
     historyFloorIndex: meta.historyFloorIndex,
     ownershipIndex: meta.ownershipIndex,
+    guard: meta.guard,
     readGuard: meta.readGuard,
     changeFloor: meta.changeFloor,
     deletionsIndex: meta.deletionsIndex,
@@ -41,8 +43,18 @@ export function prepareReadPoint({ sqlite, db }: Connection, kept: OwnedRanges, 
   const select = new DirectSelect(sqlite, db.select(fields).from(meta), namesOf(fields));
   return () => {
     const row = must(select.get({}), 'a state has its meta row');
-    const { term, index, auditFloorIndex, historyFloorIndex, ownershipIndex, readGuard, changeFloor } = row;
+    const { term, index, auditFloorIndex, historyFloorIndex, ownershipIndex, guard, readGuard, changeFloor } = row;
     const [ownership, deletions] = [kept.at(ownershipIndex), ending.at(row.deletionsIndex)];
-    return { applied: { term, index }, auditFloorIndex, historyFloorIndex, ownershipIndex, readGuard, changeFloor, ownership, deletions };
+    return {
+      applied: { term, index },
+      auditFloorIndex,
+      historyFloorIndex,
+      ownershipIndex,
+      guard,
+      readGuard,
+      changeFloor,
+      ownership,
+      deletions,
+    };
   };
 }

@@ -123,11 +123,11 @@ export class IdentityFixture {
   }
 
   /** Signs in as `ann` with SSO. */
-  async signIn(groups = ['team']): Promise<Credential> {
+  async signIn(groups = ['team'], node = 0): Promise<Credential> {
     const browser = new TestBrowser();
-    const started = await browser.send(`${this.urls[0]}/api/v1/session/start`);
+    const started = await browser.send(`${this.urls[node]}/api/v1/session/start`);
     const query = new URL(started.headers.get('location') ?? '').searchParams;
     this.issuer.idToken = await this.token({ aud: 'confman', nonce: query.get('nonce'), groups });
-    return cookiesOf(await browser.send(`${this.urls[0]}/api/v1/session/callback?code=c&state=${query.get('state')}`));
+    return cookiesOf(await browser.send(`${this.urls[node]}/api/v1/session/callback?code=c&state=${query.get('state')}`));
   }
 }

@@ -1,0 +1,36 @@
+/** The routes that are about the node itself, and neither read values nor write. They work whatever it has applied. */
+import { joinKey, questionProof } from '../../../server/auth/join-proof.ts';
+import type { Row } from './scene.ts';
+
+const get = (path: string): Row => ({ prepare: () => ({ path }) });
+
+export const NODE_ROWS: Readonly<Record<string, Row>> = {
+  clusterStatus: get('/cluster'),
+  replicaJournal: get('/cluster/groups/default/journal'),
+  openapi: get('/openapi.json'),
+  whoAmI: get('/session'),
+  createSignInLink: get('/session/links'),
+  health: get('/health'),
+  readability: get('/health/readable'),
+  metrics: get('/metrics'),
+  labState: get('/lab'),
+  setLab: { prepare: () => ({ path: '/lab', body: {} }) },
+  readiness: { prepare: () => ({ path: '/health/ready', refusal: 'node-not-ready' }) },
+  // These clusters have no identity provider, so both redirect. `server/features/identity/lagging.test.ts` has one.
+  startSignIn: get('/session/start'),
+  finishSignIn: get('/session/callback'),
+  join: {
+    prepare: ({ mark, stage }) => {
+      const question = { id: mark, nonce: '0'.repeat(64) };
+      const proof = questionProof(joinKey(stage.leader.spec.env['CONFMAN_CLUSTER_SECRET'] ?? ''), question);
+      return { path: '/cluster/join', body: { ...question, proof } };
+    },
+  },
+  requestPermit: {
+    prepare: ({ namespace, instance }) => ({
+      path: '/permits',
+      body: { sequence: 1, status: 'requested', values: 'v', namespaces: [{ namespace }] },
+      headers: { 'x-confman-instance': instance },
+    }),
+  },
+};

@@ -1,0 +1,121 @@
+/** Credentials and invitations on a node that applies nothing, and results that the log has twice. */
+import { expect, test, vi } from 'vitest';
+import { AUTHENTICATE_METHOD } from '../../services/late-credentials.ts';
+import { IdentityFixture, PASSWORD, bearer } from './testing/identity-fixture.ts';
+
+const ENTRY = '/namespaces/shop/config/k';
+const ANN = { username: 'ann', role: 'editor' };
+const BRIEFLY = { 'x-confman-max-wait': '20ms' };
+
+async function lagging(): Promise<IdentityFixture> {
+  const fixture = await IdentityFixture.start();
+  await fixture.ok(`PUT ${ENTRY}`, { value: 'old' });
+  fixture.apis.cluster.engine('n2').holdApply(true);
+  return fixture;
+}
+
+test('an invited user signs in, writes and changes her password, which never reaches another node', async () => {
+  const fixture = await lagging();
+  const relay = vi.spyOn(fixture.apis.cluster.engine('n2'), 'relay');
+  const invited = await fixture.send(fixture.admin, 'POST /users', ANN, 1);
+  const { session } = await fixture.accept(invited.json['url'], PASSWORD, 1);
+  expect((await fixture.send(session, 'GET /session', undefined, 1)).json).toMatchObject({ role: 'editor', issuer: 'local', node: 'n2' });
+  expect((await fixture.send(session, `PUT ${ENTRY}`, { value: 'new' }, 1)).status).toBe(200);
+  const change = { password: PASSWORD, newPassword: `another ${PASSWORD}` };
+  expect((await fixture.send(session, 'PUT /session/password', change, 1)).status).toBe(200);
+  expect((await fixture.send(session, 'PUT /session/password', change, 1)).status).toBe(401);
+  const sent = relay.mock.calls.map(([, { body, ...request }]) => JSON.stringify(request) + Buffer.from(body ?? []).toString());
+  expect(sent.filter((text) => text.includes(PASSWORD) || text.includes(fixture.apis.adminKey))).toEqual([]);
+});
+
+test('an SSO user and a workload get in by a rule that the node has not applied', async () => {
+  const fixture = await lagging();
+  await fixture.rule('editor');
+  for (const credential of [await fixture.signIn(['team'], 1), bearer(await fixture.token())])
+    expect((await fixture.send(credential, `PUT ${ENTRY}`, { value: 'new' }, 1)).status).toBe(200);
+  expect((await fixture.send(bearer(await fixture.token({ groups: [] })), 'GET /session', undefined, 1)).json['code']).toBe('no-access');
+});
+
+test('a permission that the node has not applied counts for a write', async () => {
+  const fixture = await IdentityFixture.start();
+  await fixture.rule('editor', ['other']);
+  const token = bearer(await fixture.token());
+  fixture.apis.cluster.engine('n2').holdApply(true);
+  await fixture.rule('editor', ['other', 'shop']);
+  expect((await fixture.send(token, `PUT ${ENTRY}`, { value: 'new' }, 1)).status).toBe(201);
+});
+
+test('a list that has waited for a new permission shows what it grants', async () => {
+  const fixture = await IdentityFixture.start();
+  await fixture.ok(`PUT ${ENTRY}`, { value: 'v' });
+  await fixture.rule('viewer', ['other']);
+  const token = bearer(await fixture.token());
+  const n2 = fixture.apis.cluster.engine('n2');
+  n2.holdApply(true);
+  await fixture.rule('viewer', ['other', 'shop']);
+  const list = fixture.send(token, `GET /namespaces?minVersion=1:${fixture.apis.cluster.commitIndex}`, undefined, 1);
+  await expect.poll(() => n2.waiters()).toBe(1);
+  n2.holdApply(false);
+  expect((await list).json['items']).toMatchObject([{ namespace: 'shop' }]);
+});
+
+test('a new key reads no value that was restricted before it was made', async () => {
+  const fixture = await lagging();
+  const keyOf = async () => bearer((await fixture.ok('POST /keys', { name: 'app', role: 'viewer' }))['secret']);
+  expect((await fixture.send(await keyOf(), `GET ${ENTRY}`, undefined, 1)).json['value']).toBe('old');
+  await fixture.ok('PUT /namespaces/shop/policy', { restricted: ['k'] });
+  const key = { ...(await keyOf()), ...BRIEFLY };
+  expect((await fixture.send(key, `GET ${ENTRY}`, undefined, 1)).json['code']).toBe('rules-not-reached');
+  expect((await fixture.send(key, `GET ${ENTRY}?onTimeout=forward`, undefined, 1)).json['code']).toBe('reveal-required');
+});
+
+test('a new key waits for the node if the leader cannot authenticate it', async () => {
+  const fixture = await lagging();
+  const n2 = fixture.apis.cluster.engine('n2');
+  const relay = vi.spyOn(n2, 'relay').mockResolvedValue({ kind: 'unreachable' });
+  const { secret } = await fixture.ok('POST /keys', { name: 'app', role: 'viewer' });
+  const parallel = Array.from({ length: 10 }, async () => (await fixture.send(bearer(secret), 'GET /session', undefined, 1)).status);
+  await expect.poll(() => relay.mock.calls.map(([, { method }]) => method)).toEqual([AUTHENTICATE_METHOD]);
+  n2.holdApply(false);
+  expect(new Set(await Promise.all(parallel))).toEqual(new Set([200]));
+});
+
+test('a forwarded invitation has the address of the node that received it', async () => {
+  const fixture = await lagging();
+  await fixture.ok(`PUT ${ENTRY}`, { value: 'new' });
+  const relay = vi.spyOn(fixture.apis.cluster.engine('n2'), 'relay');
+  const elsewhere = { ...fixture.admin, 'x-confman-public-url': 'https://elsewhere.example' };
+  const responses = [await fixture.send(elsewhere, 'POST /users', ANN, 1), await fixture.send(elsewhere, 'POST /users/ann/reset', {})];
+  expect(responses.map(({ json }) => new URL(String(json['url'])).origin)).toEqual(['http://127.0.0.1', 'http://127.0.0.1']);
+  expect(relay.mock.calls[0]?.[1].headers['x-confman-public-url']).toBe('http://127.0.0.1');
+});
+
+test('an invitation whose rule was not saved is finished by sending it again, and no other account is taken over', async () => {
+  const fixture = await IdentityFixture.start();
+  fixture.apis.cluster.fates.push('commit', 'too-busy');
+  expect((await fixture.send(fixture.admin, 'POST /users', ANN)).json['detail']).toContain('send the same invitation again');
+  expect((await fixture.send(fixture.admin, 'POST /users', { ...ANN, name: 'Another Ann' })).json['code']).toBe('user-exists');
+  const { url, grants } = await fixture.ok('POST /users', ANN);
+  expect(grants).toMatchObject([{ role: 'editor' }]);
+  expect((await fixture.send(fixture.admin, 'POST /users', ANN)).json['code']).toBe('user-exists');
+  expect((await fixture.accept(url, PASSWORD)).status).toBe(200);
+
+  await fixture.ok('DELETE /access-rules/user-ann');
+  await fixture.ok('POST /users/ann/reset', {});
+  expect((await fixture.send(fixture.admin, 'POST /users', ANN)).json['code']).toBe('user-exists');
+});
+
+test.for([{}, { 'idempotency-key': 'once' }])(
+  'a secret is returned although the engine has sent its command twice: %j',
+  async (headers) => {
+    const fixture = await IdentityFixture.start();
+    const secretOf = async (request: string, body: object, field: string): Promise<unknown> => {
+      fixture.apis.cluster.fates.push('twice');
+      return (await fixture.ok(request, body, { ...fixture.admin, ...headers }))[field];
+    };
+    const key = await secretOf('POST /keys', { name: 'app', role: 'viewer' }, 'secret');
+    expect((await fixture.send(bearer(key), 'GET /session')).status).toBe(200);
+    expect((await fixture.accept(await secretOf('POST /users', ANN, 'url'), PASSWORD)).status).toBe(200);
+    expect(await secretOf('PUT /webhooks/ci', { url: 'https://hooks.invalid/a', paused: true }, 'secret')).toMatch(/^whsec_/);
+  },
+);

@@ -1,0 +1,116 @@
+/** Reads and writes on a node that is behind in some groups. `e2e/faults/lagging` calls every route on real processes. */
+import { expect, test, vi } from 'vitest';
+import { EventReader } from '../http/testing/sse.ts';
+import { expectProblem } from '../http/testing/suite-api.ts';
+import { entry, shardsFixture, withToken } from './shards/testing/shards-fixture.ts';
+
+const nodes = shardsFixture();
+const BRIEFLY = { 'x-confman-max-wait': '20ms' };
+
+/** Puts `shop` into the group `g`. Requests with `at` go to the node `late`. */
+async function twoGroups(hasCopy = true) {
+  const { api, apis, urls } = nodes();
+  const late = apis.cluster.engine('n3');
+  apis.cluster.raiseLevel();
+  if (!hasCopy) late.without.add('g');
+  await nodes().group('g');
+  await nodes().routed('shop', 'g');
+  await api.put(entry('shop'), { value: 'old' });
+  return { api, cluster: apis.cluster, late, at: { url: urls[2] } };
+}
+
+async function revokedBehind(hasCopy: boolean) {
+  const { api, late, at } = await twoGroups(hasCopy);
+  const { id, secret } = (await api.post('/api/v1/keys', { name: 'app', role: 'viewer' })).json;
+  const key = String(secret);
+  const watch = await EventReader.open(`${at.url}/api/v1/watch?namespace=shop`, { 'x-api-key': key });
+  late.holdApply(true);
+  await api.delete(`/api/v1/keys/${String(id)}`);
+  await api.put(entry('shop', 'new'), { value: 'new' });
+  await api.delete(entry('shop'));
+  return { api, late, watch, revoked: { ...at, key, headers: BRIEFLY } };
+}
+
+const NEWER = [entry('shop', 'new'), entry('shop'), '/api/v1/namespaces', '/api/v1/namespaces/shop/deleted'];
+
+test('a node without a copy of a group gets nothing of it for a revoked key', async () => {
+  const { api, revoked } = await revokedBehind(false);
+  for (const path of NEWER) expectProblem(await api.get(path, revoked), 'unauthenticated');
+});
+
+test('a node that is behind only in default sends nothing that another group has stored after a revocation', async () => {
+  const { api, late, watch, revoked } = await revokedBehind(true);
+  for (const path of NEWER) expectProblem(await api.get(path, revoked), 'rules-not-reached');
+  const waiting = NEWER.map(async (path) => api.get(path, { ...revoked, headers: {} }));
+  await expect.poll(async () => (await api.get('/metrics', { url: revoked.url })).text).toContain(`confman_read_waiters ${NEWER.length}`);
+  late.holdApply(false);
+  for (const response of await Promise.all(waiting)) expectProblem(response, 'unauthenticated');
+  expect(await watch.next(({ event }) => event === 'change')).toBeNull();
+});
+
+test('a read with a satisfied token, and a write by current rules, ask the leader nothing', async () => {
+  const { api, cluster, late, at } = await twoGroups();
+  const { token } = await api.put(entry('shop'), { value: 'new' });
+  for (const group of ['default', 'g']) late.holdApply(true, group);
+  await api.put(entry('other'), { value: 'unrelated' });
+  const [relay, questions] = [vi.spyOn(late, 'relay'), cluster.questions];
+  expect((await api.get(entry('shop'), { ...at, ...withToken(token) })).json['value']).toBe('new');
+  expect((await api.put(entry('shop'), { value: 'newer' }, at)).status).toBe(200);
+  expect({ relayed: relay.mock.calls.length, questions: cluster.questions }).toEqual({ relayed: 0, questions });
+});
+
+test('a write reads a group at its leader if only that replica is behind', async () => {
+  const { api, late, at } = await twoGroups();
+  late.holdApply(true, 'g');
+  await api.put(entry('shop', 'new'), { value: 'new' });
+  const request = { title: 'Remove', operations: [{ op: 'delete', key: 'new' }] };
+  expect((await api.post('/api/v1/namespaces/shop/change-requests', request, at)).status).toBe(201);
+  const saved = await api.put('/api/v1/namespaces/shop/policy', { restricted: ['new'] }, at);
+  expect(saved.json['matches']).toMatchObject({ patterns: [{ count: 1 }], complete: true });
+});
+
+test('a write follows a move, and a rise of the level, that the node has not applied', async () => {
+  const { api, apis, urls } = nodes();
+  apis.cluster.engine('n3').holdApply(true);
+  apis.cluster.raiseLevel();
+  expect((await api.put(entry('shop'), { value: 'old', description: 'Needs a level' }, { url: urls[2] })).status).toBe(201);
+  await nodes().group('g');
+  await nodes().routed('shop', 'g');
+  expect((await api.put(entry('shop'), { value: 'new' }, { url: urls[2] })).json['version']).toMatch(/^g=/);
+});
+
+test('a failure says whether anything was changed, and why it failed', async () => {
+  const { api, cluster, late, at } = await twoGroups();
+  const hook = async (name: string) => api.put(`/api/v1/webhooks/${name}`, { url: 'https://hooks.invalid/a', paused: true }, at);
+  late.holdApply(true);
+  for (const node of ['n1', 'n2']) cluster.cut.add(node);
+  expect(expectProblem(await hook('first'), 'write-outcome-unknown')['detail']).toContain('the change was made');
+  expect(expectProblem(await hook('second'), 'no-leader')['detail']).toContain('nothing was changed');
+  const read = await api.get(entry('a'), { ...at, headers: { ...BRIEFLY, 'x-confman-consistency': 'linearizable' } });
+  expect(read.json['detail']).toContain('n3 is behind');
+  cluster.leader = null;
+  const refused = await api.put('/api/v1/policy', { label: 'a' }, { ...at, headers: BRIEFLY });
+  expect(expectProblem(refused, 'read-index-timeout')['detail']).toContain('nothing was changed');
+});
+
+test('a write that must not be forwarded is redirected', async () => {
+  const { api, late, at } = await twoGroups();
+  late.holdApply(true);
+  await api.put(entry('a'), { value: 'unapplied' });
+  const { status, headers } = await api.put('/api/v1/policy', { label: 'a' }, { ...at, headers: { 'x-confman-forward': 'never' } });
+  expect({ status, location: headers.get('location') }).toEqual({ status: 307, location: `${nodes().urls[0]}/api/v1/policy` });
+});
+
+test('a leader that applies nothing hands over, except for a revoked key', async () => {
+  const { api, apis } = nodes();
+  const { cluster } = apis;
+  cluster.raiseLevel();
+  const { id, secret } = (await api.post('/api/v1/keys', { name: 'ops', role: 'admin' })).json;
+  const transfer = async () => api.post('/api/v1/cluster/groups/default/leader', { node: 'n2' }, { key: String(secret), headers: BRIEFLY });
+  cluster.engine('n1').holdApply(true);
+  cluster.newTerm();
+  expect((await transfer()).json['leader']).toBe('n2');
+  await api.delete(`/api/v1/keys/${String(id)}`);
+  cluster.leader = 'n1';
+  expectProblem(await transfer(), 'no-leader');
+});

@@ -1,0 +1,59 @@
+/** Makes requests that write independent of this node's replicas, together with `services/routing/lag.ts`. */
+import { PROBLEMS, type ProblemCode } from '../../lib/contract/problems.ts';
+import type { Call, Fallback } from '../services/call.ts';
+import type { Services } from '../services/context.ts';
+import { ServiceError } from '../services/errors.ts';
+import { CLUSTER_GROUP } from '../services/routing/placement.ts';
+import type { Caller } from './request-context.ts';
+import type { AnyRoute } from './route.ts';
+
+/** Longest time that a refusal waits for the leader's commit index. */
+const CONFIRM_MS = 1_000;
+
+/** Statuses of refusals that newer rules, routes or users could turn into a success. */
+const STATE_DEPENDENT: ReadonlySet<number> = new Set([403, 404, 409, 422]);
+
+/** Failures of a read, whose text says nothing about the write that needed it. */
+const READ_FAILURES: ReadonlySet<ProblemCode> = new Set([
+  'read-index-timeout',
+  'version-not-reached',
+  'rules-not-reached',
+  'group-unreachable',
+  'moved',
+]);
+
+export function fallbackOf(
+  { kind, right, whenBehind }: Pick<AnyRoute, 'kind' | 'right' | 'whenBehind'>,
+  caller: Caller | null,
+): Fallback | undefined {
+  // Only an authenticated request can be relayed, and only once.
+  const action = whenBehind ?? (kind !== 'write' ? null : right === 'open' ? 'read-remotely' : 'forward');
+  return action === null ? undefined : { action: action === 'forward' && caller?.relayed === true ? 'wait' : action, written: null };
+}
+
+/**
+ * Returns what is to become of a request that has failed here. A refusal stands only if this node had the latest rules, and otherwise
+ * becomes a `LeaderForward`. The failure of a read says whether the request has changed anything.
+ */
+export async function outcomeOf(services: Services, call: Call, caller: Caller | null, error: unknown): Promise<unknown> {
+  const { fallback } = call;
+  if (fallback === undefined || !(error instanceof ServiceError) || error.decidedAt !== null) return error;
+  if (READ_FAILURES.has(error.code)) return withEffect(error, fallback);
+  const { engine, lag, rules } = services;
+  if (fallback.action !== 'forward' || !STATE_DEPENDENT.has(PROBLEMS[error.code].status) || lag.otherLeader(CLUSTER_GROUP) === null)
+    return error;
+  const latest = await engine.readIndex(CLUSTER_GROUP, { timeoutMs: CONFIRM_MS, signal: call.gone() });
+  try {
+    if (latest.kind === 'ok') await lag.forwardIfBehind(call, latest.index);
+    if (rules.epoch() !== caller?.rulesEpoch) lag.forward(call);
+    return error;
+  } catch (forward) {
+    return forward;
+  }
+}
+
+function withEffect({ code, message, extras }: ServiceError, { written }: Fallback): ServiceError {
+  if (written === null) return new ServiceError(code, `${message}; nothing was changed`, extras);
+  const detail = `the change was made, at least in part, but the request could not be completed (${message}): retry it with the same Idempotency-Key`;
+  return new ServiceError('write-outcome-unknown', detail, { ...written, retryAfterMs: 250 });
+}

@@ -1,0 +1,128 @@
+/**
+ * Makes a new API key, session or access rule usable at once on a node that has not applied it: the node waits a moment, and then lets the
+ * leader authenticate the caller. The leader gets the hash of a key, never its secret.
+ *
+ * Anybody can send an unknown API key, so little is spent on one: the leader has to confirm that the awaited version is committed, few
+ * requests may wait at a time, and fewer from one address.
+ */
+import type { Claims } from '../auth/access-rules.ts';
+import type { Authenticator, Claim, Settled } from '../auth/authenticate.ts';
+import type { Grant } from '../auth/principal.ts';
+import { sourceOf } from '../auth/sign-in-limit.ts';
+import type { ConsistencyRequest } from '../consistency/request.ts';
+import { historyOf } from '../consistency/token-check.ts';
+import type { RelayAnswer, RelayRequest } from '../engine/types.ts';
+import type { Call } from './call.ts';
+import { CLUSTER_GROUP } from './routing/placement.ts';
+import type { Routing } from './routing/routing.ts';
+
+/** Method of the relayed request. A node of 0.4.0 or earlier refuses it. */
+export const AUTHENTICATE_METHOD = 'AUTHENTICATE';
+
+const WAITING_MAX = 64;
+const WAITING_PER_SOURCE_MAX = 4;
+const WAIT_MS_MAX = 5_000;
+const LEADER_MS_MAX = 1_000;
+
+export interface LateRequest {
+  readonly consistency: Pick<ConsistencyRequest, 'token' | 'maxWaitMs'>;
+  readonly address: string;
+  readonly gone: () => AbortSignal;
+}
+
+/** Null if the request could not be authenticated by a newer state than before. */
+type Outcome = Promise<Settled | null>;
+
+export class LateCredentials {
+  readonly #routing: Pick<Routing, 'engine' | 'lag' | 'rules'>;
+  readonly #authenticator: Authenticator;
+  /** Number of unknown API keys that wait, by the source of their requests. */
+  readonly #waiting = new Map<string, number>();
+  /** Their outcomes by hash, which parallel requests of one client share. */
+  readonly #keys = new Map<string, Outcome>();
+
+  constructor(routing: Pick<Routing, 'engine' | 'lag' | 'rules'>, authenticator: Authenticator) {
+    this.#routing = routing;
+    this.#authenticator = authenticator;
+  }
+
+  /** Authenticates a caller whom this node has refused. @returns null at once if the node knows of no newer state than its own */
+  retry(claim: Claim, request: LateRequest): Outcome | null {
+    const { engine } = this.#routing;
+    const { appliedIndex, commitIndex, condition } = engine.view(CLUSTER_GROUP);
+    if (condition !== 'ok') return null;
+    const history = historyOf(engine, CLUSTER_GROUP);
+    const element = request.consistency.token.find((one) => one.group === CLUSTER_GROUP && (one.history ?? history) === history);
+    const index = Math.max(commitIndex, Number(element?.index ?? 0n), claim.kind === 'session' ? (claim.signedInIndex ?? 0) : 0);
+    if (index <= appliedIndex) return null;
+    return claim.kind === 'key' ? this.#limited(claim, index, request) : this.at(claim, index, request);
+  }
+
+  #limited(claim: Extract<Claim, { kind: 'key' }>, index: number, request: LateRequest): Outcome | null {
+    const shared = this.#keys.get(claim.hash);
+    if (shared !== undefined) return shared;
+    const source = sourceOf(request.address);
+    const own = this.#waiting.get(source) ?? 0;
+    if (this.#keys.size >= WAITING_MAX || own >= WAITING_PER_SOURCE_MAX) return null;
+    this.#waiting.set(source, own + 1);
+    // Others may share the outcome, so it does not end when this client leaves.
+    const outcome = this.at(claim, index, { ...request, gone: () => NEVER }).finally(() => {
+      this.#keys.delete(claim.hash);
+      const left = (this.#waiting.get(source) ?? 1) - 1;
+      if (left === 0) this.#waiting.delete(source);
+      else this.#waiting.set(source, left);
+    });
+    this.#keys.set(claim.hash, outcome);
+    return outcome;
+  }
+
+  /** Authenticates by a state that includes an index of `default`, or the latest one if that is not committed. */
+  async at(claim: Claim, wanted: number, { consistency, gone }: Omit<LateRequest, 'address'>): Outcome {
+    const { engine, lag } = this.#routing;
+    const signal = gone();
+    const deadlineMs = performance.now() + Math.min(consistency.maxWaitMs ?? WAIT_MS_MAX, WAIT_MS_MAX);
+    let index = wanted;
+    if (index > engine.view(CLUSTER_GROUP).commitIndex) {
+      const confirmed = await engine.readIndex(CLUSTER_GROUP, { timeoutMs: LEADER_MS_MAX, signal });
+      if (confirmed.kind !== 'ok') return null;
+      index = Math.min(index, confirmed.index);
+    }
+    const found = (await lag.isBehind(CLUSTER_GROUP, index, signal)) ? await this.#atLeader(claim, index, signal) : null;
+    if (found !== null) return found;
+    const waited = await engine.waitApplied(CLUSTER_GROUP, index, { timeoutMs: Math.max(0, deadlineMs - performance.now()), signal });
+    return waited.kind === 'applied' ? this.#authenticator.resolve(claim) : null;
+  }
+
+  /** What the access rules grant to a user, by a state that includes an index of `default`. @returns null if none could be reached */
+  async grantsAt(issuer: string, claims: Claims, index: number, call: Call): Promise<readonly Grant[] | null> {
+    const claim = { kind: 'token', id: '', name: '', issuer, claims, expiresAtMs: 0, isTrusted: () => true } as const;
+    const found = await this.at(claim, index, call);
+    return found === null ? null : found.kind === 'known' ? found.principal.grants : [];
+  }
+
+  async #atLeader(claim: Claim, index: number, signal: AbortSignal): Outcome {
+    const { engine, lag } = this.#routing;
+    const body = Buffer.from(JSON.stringify({ claim, index }));
+    const request = { method: AUTHENTICATE_METHOD, url: '/', headers: {}, body, principal: '{}' };
+    const outcome = await engine.relay(lag.otherLeader(CLUSTER_GROUP)?.node ?? '', request, { timeoutMs: LEADER_MS_MAX, signal });
+    if (outcome.kind !== 'answered' || outcome.answer.status !== 200) return null;
+    const found = JSON.parse(Buffer.from(outcome.answer.body).toString()) as Settled | null;
+    // Only this node knows whether it still trusts the issuer of a token.
+    return found?.kind === 'known' && claim.kind === 'token'
+      ? { ...found, principal: { ...found.principal, isTrusted: claim.isTrusted } }
+      : found;
+  }
+
+  /** The leader's side. */
+  respond(body: RelayRequest['body']): RelayAnswer {
+    const { engine, rules } = this.#routing;
+    const { claim, index } = JSON.parse(Buffer.from(body ?? []).toString()) as { readonly claim: Claim; readonly index: number };
+    const { appliedIndex, condition } = engine.view(CLUSTER_GROUP);
+    const found = condition === 'ok' && appliedIndex >= index ? this.#authenticator.resolve(claim) : null;
+    const marks = { authenticatedIndex: engine.view(CLUSTER_GROUP).appliedIndex, rulesEpoch: rules.epoch() };
+    const marked = found?.kind === 'known' ? { ...found, principal: { ...found.principal, ...marks } } : found;
+    return { status: 200, headers: {}, body: Buffer.from(JSON.stringify(marked)) };
+  }
+}
+
+const NEVER = new AbortController().signal;
