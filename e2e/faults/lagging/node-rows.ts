@@ -15,7 +15,7 @@ export const NODE_ROWS: Readonly<Record<string, Row>> = {
   metrics: get('/metrics'),
   labState: get('/lab'),
   setLab: { prepare: () => ({ path: '/lab', body: {} }) },
-  readiness: { prepare: () => ({ path: '/health/ready', refusal: 'node-not-ready' }) },
+  readiness: { prepare: () => ({ path: '/health/ready', refusal: 'not-ready' }) },
   // These clusters have no identity provider, so both redirect. `server/features/identity/lagging.test.ts` has one.
   startSignIn: get('/session/start'),
   finishSignIn: get('/session/callback'),

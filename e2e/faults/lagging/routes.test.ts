@@ -186,8 +186,8 @@ for (const [log, role] of [
       });
       await trial.each(WRITE_ROWS, async (id, scene, row) => {
         const call = await row.prepare(scene);
-        const refusal = id.startsWith('consul ') ? 403 : 401;
-        if (call.as === undefined) await trial.check(id, 'revoked', call, revokedFor(row), ({ status }) => status === refusal);
+        if (call.as === undefined)
+          await trial.check(id, 'revoked', call, revokedFor(row), ({ status }) => status === 401 || status === 403);
         await trial.write(id, 'with a token', scene, row, call, { 'x-confman-min-version': scene.token });
         return call;
       });

@@ -111,8 +111,9 @@ export class Scene {
   async subscribe(): Promise<void> {
     const { cluster, leader } = this.stage;
     const headers = { ...bearer(cluster.adminKey), 'x-confman-instance': this.instance, 'x-confman-client': this.mark };
-    const { body } = await fetch(urlOf(leader, `/watch?namespace=${this.namespace}&subtree=false&values=true`), { headers });
-    this.cleanups.push(async () => body?.cancel());
+    const response = await fetch(urlOf(leader, `/watch?namespace=${this.namespace}&subtree=false&values=true`), { headers });
+    // The stream would end if its response were collected.
+    this.cleanups.push(async () => response.body?.cancel());
     await until('the instance is known', async () => (await this.lead('GET', `${this.at}/rollout`)).json['instances'] === 1);
   }
 

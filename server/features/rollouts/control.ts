@@ -179,6 +179,8 @@ export async function reportRollout(services: RolloutServices, call: WriteCall, 
   const { engine, map, remote, selections, instances } = services;
   const { namespace, id, instance, status, reason, failure } = report;
   const isCutOff = [CLUSTER_GROUP, map.place(namespace)].some((group) => remote.isHere(group) && engine.view(group).stale);
+  // A read replica is also stale while it only applies nothing. A rejection must not wait for that.
+  if (isCutOff && status !== 'applying' && status !== 'accepted') await services.lag.forwardIfBehind(call);
   let selection = isCutOff ? null : await selections.current(namespace);
   // This node may be behind the one that has sent the candidate.
   if (!isCutOff && (selection?.rollout?.head.id !== id || !selection.rollout.instances.has(instance)))
