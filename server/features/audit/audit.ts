@@ -6,6 +6,7 @@ import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { type FanOutResult, factsOf } from '../../services/lists/fan-out.ts';
 import { fanOutPage } from '../../services/lists/fan-out-page.ts';
+import { groupsOfNamespace } from '../../services/lists/needed-groups.ts';
 import { type GroupCursor, decodeGroupCursor, encodeGroupCursor, reachingGroups } from '../../services/lists/group-cursor.ts';
 import { disambiguateActors } from './disambiguate-actors.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
@@ -99,6 +100,7 @@ function askGroups(services: Services, call: Call, filter: AuditFilter, cursor: 
     queryOf,
     archivedOf,
     settled: false,
+    among: filter.namespace === null ? undefined : groupsOfNamespace(services.map, filter.namespace, filter.subtree),
     pageOf: ({ group, data: { rows, next } }) => ({ group, rows, start: cursor?.places.get(group)?.at ?? null, next }),
     order: { ...ORDER, rowsMax },
   });

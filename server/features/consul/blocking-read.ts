@@ -33,7 +33,7 @@ export async function blockingRead(
   waits: PathWaits,
   call: Call,
   question: PathQuestion,
-  { index, waitMs }: { readonly index: number; readonly waitMs: number },
+  { index, waitMs, mode: asked }: { readonly index: number; readonly waitMs: number; readonly mode: ConsistencyMode },
   reader: Pick<Polling, 'has'>,
 ): Promise<ReadResult<readonly PathFound[]>> {
   const { sources, map } = services;
@@ -43,8 +43,8 @@ export async function blockingRead(
   const ends = services.waits.signal(call.gone());
   try {
     for (let isSure = false; ;) {
-      // With several groups the index is a sum, which does not show which of them is behind.
-      const mode: ConsistencyMode = isSure || map.groups.length > 1 ? 'linearizable' : 'eventual';
+      // With several groups the index is a sum, which does not show which of them is behind. Only `?stale` accepts that.
+      const mode: ConsistencyMode = isSure || (map.groups.length > 1 && asked !== 'eventual') ? 'linearizable' : 'eventual';
       const read = await readPaths(services, inMode(call, mode), [question]);
       const seen = Math.min(...read.data.map(shownIndex));
       if (seen > index || (seen < index && mode === 'linearizable')) return read;

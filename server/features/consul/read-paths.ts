@@ -1,6 +1,6 @@
-/** Reads entries by path in all groups: one entry, or all below a prefix, with the index that Consul's clients wait for. */
+/** Reads entries by path: one entry, or all below a prefix, with the index that Consul's clients wait for. */
 import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
-import { type EntryName, candidatesOf, pathOf } from '../../../lib/contract/paths.ts';
+import { type EntryName, ROOT_NAMESPACE, candidatesOf, namespacesAbove, pathOf } from '../../../lib/contract/paths.ts';
 import { mayIn } from '../../auth/principal.ts';
 import type { AnswerOf, PathAnswer, PathAsk, PathRow, Query } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
@@ -9,6 +9,7 @@ import { ServiceError } from '../../services/errors.ts';
 import { requireRight } from '../../services/guards.ts';
 import { reachesLevel } from '../../services/levels.ts';
 import { factsOf, fanOut } from '../../services/lists/fan-out.ts';
+import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
 import { narrowedCaller } from '../../services/reauthorize.ts';
 
 /** Most bytes of entries in one answer. A longer list is refused, never cut. */
@@ -71,16 +72,20 @@ export async function readPaths(
   const isSum = services.map.epoch > 0;
   const data = questions.map((question, at) => {
     const answers = parts.map((part) => ({ owner: part.group, answer: part.data.answers[at] ?? { rows: [], indexes: [] } }));
-    return question.kind === 'entry' ? firstFound(answers, names[at] ?? []) : allFound(answers, isSum);
+    return question.kind === 'entry' ? firstFound(answers, names[at] ?? [], services.map.groups.length > 1) : allFound(answers, isSum);
   });
   return { ...facts, data };
 }
 
-/** Asks every group at the same time. In a cluster of one group, short questions are answered on this thread. */
+/** Asks every group that may have the paths. In a cluster of one group, short questions are answered on this thread. */
 async function ask(services: Services, call: Call, query: Query<'paths'>): Promise<readonly ReadResult<AnswerOf<'paths'>>[]> {
   const isShort = query.asks.every((each) => 'names' in each);
   if (services.map.groups.length === 1 && isShort) return [await services.reads.ofCluster(query, call)];
-  return fanOut(services, call, () => query);
+  const prefixes = query.asks.flatMap((each) => ('names' in each ? [] : each.prefix));
+  const names = query.asks.flatMap((each) =>
+    'names' in each ? each.names.map(({ namespace }) => namespace) : [ROOT_NAMESPACE, ...namespacesAbove(each.prefix)],
+  );
+  return fanOut(services, call, () => query, { among: new GroupsOfNamespaces(services.map, names, prefixes) });
 }
 
 function readableNames(call: Call, path: string): readonly EntryName[] {
@@ -103,10 +108,10 @@ interface GroupAnswer {
  * The entry of a path. If several groups have one, the one in the longest namespace counts, and `cas` compares with that entry's own
  * number.
  */
-function firstFound(answers: readonly GroupAnswer[], names: readonly EntryName[]): PathFound {
+function firstFound(answers: readonly GroupAnswer[], names: readonly EntryName[], hasGroups: boolean): PathFound {
   const found = answers.flatMap(({ owner, answer }) => answer.rows.map((row) => entryOf(owner, row)));
   const [first] = found.toSorted((a, b) => placeIn(names, a) - placeIn(names, b));
-  if (first === undefined) return { entries: [], index: indexOf(answers, answers.length > 1) };
+  if (first === undefined) return { entries: [], index: indexOf(answers, hasGroups) };
   const ofOwner = answers.filter(({ owner }) => owner === first.owner);
   return { entries: [first], index: indexOf(ofOwner, false) };
 }

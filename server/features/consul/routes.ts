@@ -155,7 +155,7 @@ async function ask(
   const subject = question.kind === 'entry' ? { path: question.path, isPrefix: false } : { path: question.prefix, isPrefix: true };
   const polling = readers.poll(reader, subject, index);
   try {
-    const { data, ...state } = await blockingRead(services, pathWaits, call, question, { index, waitMs }, polling);
+    const { data, ...state } = await blockingRead(services, pathWaits, call, question, { index, waitMs, mode }, polling);
     const found = data[0] ?? NOTHING;
     polling.told(shownIndex(found), stateOf(state));
     return { state, found };

@@ -8,6 +8,7 @@ import { decodeCursor, encodeVectorCursor, isText, reachingCursor } from '../../
 import { ServiceError } from '../../services/errors.ts';
 import { factsOf } from '../../services/lists/fan-out.ts';
 import { fanOutPage } from '../../services/lists/fan-out-page.ts';
+import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
 import { toNamespace } from '../../services/rows.ts';
 
@@ -24,6 +25,7 @@ export async function listNamespaces(
   const cursor = cursorText === null ? null : decodeCursor(engine, question, cursorText, isText);
   const { parts, page } = await fanOutPage<'namespaces', NamespaceRow, string>(services, reachingCursor(call, cursor), {
     groups: services.map.groups.length,
+    among: prefix === '' ? undefined : new GroupsOfNamespaces(services.map, [], [prefix]),
     queryOf: (_group, rowsMax) => ({ type: 'namespaces', prefix, scope, after: cursor?.position ?? null, rowsMax }),
     pageOf: ({ group, data: { rows, more } }) => ({ group, rows, start: null, next: more ? (rows.at(-1)?.namespace ?? null) : null }),
     order: { placeOf: ({ namespace }) => namespace, compare: (a, _groupOfA, b) => (a < b ? -1 : Number(a > b)), rowsMax: limit },

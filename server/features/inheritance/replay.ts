@@ -1,6 +1,7 @@
 /** Keeps a stream that follows a source through a link from reading the source's history. */
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
+import { groupsOfNamespace } from '../../services/lists/needed-groups.ts';
 import { ChangeFeed } from '../../services/streams/change-feed.ts';
 import type { StartPosition } from '../../services/streams/moved-changes.ts';
 
@@ -13,7 +14,7 @@ export async function isCurrentSince(
   source: string,
   start: ReadonlyMap<string, StartPosition>,
 ): Promise<boolean> {
-  const feed = new ChangeFeed(services, call, start);
+  const feed = new ChangeFeed(services, call, start, groupsOfNamespace(services.map, source, false));
   const filter = { namespacePrefix: source, subtree: false, keyPrefix: '', values: false, scope: null };
   const round = { query: { ...filter, rowsMax: CHANGES_MAX, bytesMax: 256 * 1024 }, target: () => Infinity };
   const keys = new Set<string | null>();

@@ -34,7 +34,8 @@ export class OfferWatch {
   readonly #due = new Map<string, Set<Offered>>();
   #unlisten: (() => void) | null = null;
   #looksLater = false;
-  #looking: 'no' | 'yes' | 'again' = 'no';
+  /** Groups that are being read, and whether they have to be read again. Each has its own loop, so one without a leader delays no other. */
+  readonly #looking = new Map<string, boolean>();
 
   constructor(routing: Routing, dispatcher: Dispatcher, selections: Selections, ports: GroupClient) {
     this.#routing = routing;
@@ -74,18 +75,22 @@ export class OfferWatch {
     for (const { changes } of this.#rolling.size === 0 ? [] : commands) {
       for (const { namespace } of changes) if (this.#rolling.has(namespace)) this.#mark(namespace);
     }
-    if (this.#due.size > 0 || this.#unsearched().length > 0) void this.#look();
+    this.#look();
   }
 
-  /** Groups in which a rollout may have started or changed, with the index of that. */
-  #unsearched(): readonly { readonly group: string; readonly index: number }[] {
-    const { engine, map, remote } = this.#routing;
-    return map.groups
-      .map((group) => ({
-        group,
-        index: remote.isHere(group) ? engine.view(group).commonIndex : (this.#dispatcher.position?.indexIn(group) ?? 0),
-      }))
-      .filter(({ group, index }) => index !== this.#searched.get(group));
+  /** The index at which a rollout may have started or changed in a group; null if it has been searched, or cannot be read. */
+  #unsearched(group: string): number | null {
+    const { engine, remote } = this.#routing;
+    const index = remote.isHere(group) ? engine.view(group).commonIndex : (this.#dispatcher.position?.indexIn(group) ?? 0);
+    return index === this.#searched.get(group) || this.#dispatcher.unreadable.has(group) ? null : index;
+  }
+
+  #groupsWithWork(): ReadonlySet<string> {
+    const { map } = this.#routing;
+    return new Set([
+      ...map.groups.filter((group) => this.#unsearched(group) !== null),
+      ...[...this.#due.keys()].map((name) => map.place(name)),
+    ]);
   }
 
   #lookLater(): void {
@@ -93,28 +98,33 @@ export class OfferWatch {
     this.#looksLater = true;
     setTimeout(() => {
       this.#looksLater = false;
-      if (this.#streams.size > 0) void this.#look();
+      if (this.#streams.size > 0) this.#look();
     }, RECHECK_MS).unref();
   }
 
-  async #look(): Promise<void> {
-    if (this.#looking !== 'no') {
-      this.#looking = 'again';
-      return;
+  #look(): void {
+    for (const group of this.#groupsWithWork()) {
+      if (this.#looking.has(group)) this.#looking.set(group, true);
+      else void this.#lookIn(group);
     }
+  }
+
+  async #lookIn(group: string): Promise<void> {
+    const { map } = this.#routing;
     try {
       do {
-        this.#looking = 'yes';
-        await Promise.allSettled(this.#unsearched().map(async ({ group, index }) => this.#search(group, index)));
-        const due = [...this.#due];
-        this.#due.clear();
+        this.#looking.set(group, false);
+        const index = this.#unsearched(group);
+        if (index !== null) await this.#search(group, index).catch(() => undefined);
+        const due = [...this.#due].filter(([namespace]) => map.place(namespace) === group);
+        for (const [namespace] of due) this.#due.delete(namespace);
         await Promise.all(due.map(async ([namespace, streams]) => this.#compare(namespace, streams)));
-      } while ((this.#looking as string) === 'again');
-      if (this.#due.size > 0 || this.#unsearched().length > 0) this.#lookLater();
+      } while (this.#looking.get(group) === true);
+      if (this.#groupsWithWork().size > 0) this.#lookLater();
     } catch {
       // This node has no readable state, which ends its streams.
     } finally {
-      this.#looking = 'no';
+      this.#looking.delete(group);
     }
   }
 

@@ -261,12 +261,13 @@ describe('changes of a namespace that has moved', () => {
     await put('third');
     const stream = await watch(`&since=${encodeURIComponent(token)}`);
     hold(false);
-    const bookmark = await stream.next(({ event }) => event === 'bookmark');
-    const next = await stream.next(() => true);
+    let bookmark = await stream.next(({ event }) => event === 'bookmark');
+    // The last one before the first change has come furthest.
+    for (let next = bookmark; next?.event === 'bookmark'; next = await stream.next(() => true)) bookmark = next;
     stream.close();
     const resumed = await watch(`&since=${encodeURIComponent(bookmark?.id ?? '')}`);
     await put('fourth');
-    expect([next?.event, ...(await valuesUpTo(resumed, 'fourth'))]).toEqual(['change', 'second', 'third', 'fourth']);
+    expect(await valuesUpTo(resumed, 'fourth')).toEqual(['second', 'third', 'fourth']);
     resumed.close();
   });
 

@@ -1,6 +1,6 @@
 /**
  * Compares what streams get with the plain query. Each seed makes random writes, moves, retirements, expiries, elections and changes of
- * access, while nodes lag and subscribers come, go, stall and resume elsewhere. A node that has lagged jumps ahead in one step, as after a
+ * access, while nodes lag or lose groups, and subscribers come, go, stall and resume elsewhere. A node that has lagged jumps ahead in one step, as after a
  * snapshot. The model asks the leader's state after every write what each subscriber is due. `CONFMAN_SEEDS=200` runs more seeds.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -14,6 +14,7 @@ import type { WatchChange } from '../../state/watch-types.ts';
 import { ShardJob } from '../shards/testing/manual-mover.ts';
 import { ask } from '../testing/api-fixture.ts';
 import { type TestApis, startTestApis } from '../testing/test-api.ts';
+import { type Outages, outagesAt } from './testing/outages.ts';
 import { StreamClient } from './testing/stream-client.ts';
 
 const COUNT = Number(process.env['CONFMAN_SEEDS'] ?? 2);
@@ -59,6 +60,7 @@ class World {
   readonly #mover: ShardJob;
   readonly #groups = ['default'];
   readonly #routes = new Map<string, string>();
+  readonly #outages: Outages;
   #created = 0;
   #written = 0;
   #laterMs = 0;
@@ -70,6 +72,7 @@ class World {
     this.apis = startTestApis({ nodes: ['n1', 'n2', 'n3'], sources });
     this.apis.cluster.raiseLevel();
     this.#mover = new ShardJob(this.apis.cluster);
+    this.#outages = outagesAt(this.apis.cluster.engine('n3'));
   }
 
   async #ok(method: 'GET' | 'PUT' | 'POST' | 'DELETE', path: string, body?: unknown) {
@@ -90,6 +93,7 @@ class World {
       [10, () => one?.clients.at(-1)?.slow(random.chance(0.6))],
       [12, () => this.apis.cluster.engine(random.pick(['n2', 'n3'])).holdApply(random.chance(0.5), random.pick(this.#groups))],
       [3, () => this.apis.cluster.newTerm()],
+      [6, () => this.#outages.unreachable[random.chance(0.5) ? 'add' : 'delete'](random.pick(this.#groups))],
       [4, () => (this.#laterMs += random.pick([250, 5_000]))],
       [6, async () => this.#move(random.pick(['a', 'b']), random.pick(this.#groups))],
       [this.#groups.length < 3 ? 4 : 0, async () => this.#createGroup()],
@@ -213,6 +217,7 @@ class World {
   }
 
   heal(): void {
+    this.#outages.unreachable.clear();
     for (const engine of this.apis.cluster.engines) for (const group of this.#groups) engine.holdApply(false, group);
     for (const { clients } of this.subscribers) clients.at(-1)?.slow(false);
   }

@@ -1,20 +1,20 @@
 /** The console's event stream: cluster status, changes, audit events, moves, readers and change requests. */
-import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
+import { DEFAULT_GROUP, type Token } from '../../../lib/contract/token.ts';
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import type { AuditEvent } from '../../../lib/contract/model.ts';
-import { PROBLEMS } from '../../../lib/contract/problems.ts';
 import type { Topic } from '../../../lib/contract/schemas/queries.ts';
 import type { Principal } from '../../auth/principal.ts';
 import type { AnswerOf, Query, ReadAnswer, Scope } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import { requestEvents } from '../change-requests/events.ts';
 import type { Services } from '../../services/context.ts';
-import { ServiceError } from '../../services/errors.ts';
+import { allGroupsBut } from '../../services/lists/needed-groups.ts';
 import { covers } from '../../../lib/contract/scope.ts';
 import { Access } from '../../services/reauthorize.ts';
 import { bookmarkEvent } from '../../services/streams/change-events.ts';
 import { anyState } from '../../services/streams/change-feed.ts';
 import type { Round } from '../../services/streams/dispatcher.ts';
+import type { StreamPosition } from '../../services/streams/stream-position.ts';
 import { Subscription } from '../../services/streams/subscription.ts';
 import { requireRight } from '../../services/guards.ts';
 import { disambiguateActors } from '../audit/disambiguate-actors.ts';
@@ -29,8 +29,6 @@ import { sinceToken, streamStart } from './watch.ts';
 import type { WatchInput } from './watch.ts';
 
 const IDLE_MS = 5_000;
-/** How often an unreachable group is asked again, and for how long each time. Status events wait meanwhile. */
-const [START_AGAIN_MS, START_WAIT_MS] = [1_000, 300];
 const PAGE_ROWS = 100;
 const AUDIT_PAGES_MAX = 20;
 const TOUCHED_ROWS_MAX = 1_000;
@@ -52,19 +50,19 @@ export async function startEvents(
   context: EventsContext,
 ): Promise<ReadResult<EventStream>> {
   requireRight(call.principal, 'read');
-  try {
-    const { positions, ...facts } = await streamStart(services, call, sinceToken(input.since));
-    return { ...facts, data: async (sink) => new ConsoleStream(services, call, input, context, sink).run(positions) };
-  } catch (error) {
-    if (!input.topics.has('cluster') || !isGroupAway(error)) throw error;
-    // The status is needed most while a group is away, so the stream starts from what this node knows.
-    const { data: _data, ...facts } = await services.reads.ofCluster({ type: 'registry' }, anyState(call));
-    return { ...facts, data: async (sink) => new ConsoleStream(services, call, input, context, sink).run(null) };
-  }
+  const { dispatcher, map } = services;
+  // The status is needed most while a group is down, so such a stream starts without that group.
+  const isTolerant = input.topics.has('cluster') && map.groups.length > 1;
+  if (isTolerant) await dispatcher.ready();
+  const missing = new Set(isTolerant ? dispatcher.unreadable.groups : []);
+  const present = (token: Token): Token => token.filter(({ group }) => !missing.has(group));
+  const caller = { ...call, consistency: { ...call.consistency, token: present(call.consistency.token) } };
+  const { positions, ...facts } = await streamStart(services, caller, present(sinceToken(input.since)), allGroupsBut(missing));
+  return { ...facts, data: async (sink) => new ConsoleStream(services, call, input, context, sink).run(positions, missing) };
 }
 
-function isGroupAway(error: unknown): boolean {
-  return error instanceof ServiceError && error.code === 'group-unreachable';
+function gapAt({ version, token }: StreamPosition): StreamEvent {
+  return { event: 'compacted', data: { oldest: version, token } };
 }
 
 const CHANGES = { namespacePrefix: null, keyPrefix: '', values: false };
@@ -91,9 +89,9 @@ class ConsoleStream {
     sink.onClose(() => this.#closed.abort());
   }
 
-  /** @param known start of the stream; null if a group could not be reached */
-  async run(known: ReadonlyMap<string, StartPosition> | null): Promise<void> {
-    const { topics, since } = this.#input;
+  /** @param missing groups that the stream goes without. It sends a bookmark only if there are none */
+  async run(start: ReadonlyMap<string, StartPosition>, missing: ReadonlySet<string>): Promise<void> {
+    const { topics } = this.#input;
     if (topics.has('cluster')) {
       const unsubscribe = this.#context.statuses.subscribe((status) => {
         this.#status = status;
@@ -101,56 +99,45 @@ class ConsoleStream {
       });
       this.#sink.onClose(unsubscribe);
     }
-    const start = known ?? (await this.#statusUntilStarted());
-    if (start === null) return;
-    const changes = new Subscription(this.#services, this.#call, start, this.#sink, { filter: CHANGES, kind: 'console' });
+    const options = { filter: CHANGES, groups: allGroupsBut(missing), kind: 'console' } as const;
+    const changes = new Subscription(this.#services, this.#call, start, this.#sink, options);
     const hasToken = !topics.has('changes') || (await changes.feed.hasToken());
     const { position } = changes.feed;
-    if (hasToken) await this.#send([bookmarkEvent(position)]);
-    // Without a `since` of the caller, changes from before this moment are reported as a gap.
-    if (known === null && since === null)
-      await this.#send([{ event: 'compacted', data: { oldest: position.version, token: position.token } }]);
-    await Promise.all([this.#otherTopics(start), topics.has('changes') ? changes.run() : null]);
+    if (missing.size > 0) await this.#send([gapAt(position)]);
+    else if (hasToken) await this.#send([bookmarkEvent(position)]);
+    await Promise.all([this.#otherTopics(start, missing), topics.has('changes') ? changes.run() : null]);
   }
 
-  /** Sends only the cluster status while a group cannot be reached. @returns null if the stream ends first */
-  async #statusUntilStarted(): Promise<ReadonlyMap<string, StartPosition> | null> {
-    const services = this.#services;
-    const brief: Call = { ...this.#call, consistency: { ...this.#call.consistency, maxWaitMs: START_WAIT_MS } };
-    for (let triedMs = services.sources.tickMs(); this.#caller() !== null;) {
-      await this.#sendStatus();
-      const restMs = triedMs + START_AGAIN_MS - services.sources.tickMs();
-      if (restMs > 0) {
-        await this.#alarm.sleep(restMs, this.#closed.signal);
-        continue;
-      }
-      try {
-        return (await streamStart(services, brief, sinceToken(this.#input.since))).positions;
-      } catch (error) {
-        if (!(error instanceof ServiceError) || !PROBLEMS[error.code].retryable) throw error;
-        triedMs = services.sources.tickMs();
-      }
-    }
-    return null;
+  /** The position from which a new stream gets more groups than this one; null while none of them is back. */
+  #restartAt(missing: ReadonlySet<string>): StreamPosition | null {
+    const { dispatcher, map } = this.#services;
+    const { position, unreadable } = dispatcher;
+    const isBack = (group: string): boolean => !unreadable.has(group) && (position?.groups.has(group) === true || map.hasEnded(group));
+    return [...missing].some(isBack) ? position : null;
   }
 
   /** Sends everything but the changes. The dispatcher wakes this loop only for what the caller may see. */
-  async #otherTopics(start: ReadonlyMap<string, StartPosition>): Promise<void> {
+  async #otherTopics(start: ReadonlyMap<string, StartPosition>, missing: ReadonlySet<string>): Promise<void> {
     const [services, call, { topics }] = [this.#services, this.#call, this.#input];
     const { dispatcher, map } = services;
-    const audit = topics.has('audit') || topics.has('requests') ? new AuditFollower(services, call, start) : null;
+    const audit = topics.has('audit') || topics.has('requests') ? new AuditFollower(services, call, start, missing) : null;
     const moves = topics.has('moves') ? new MovesFollower(services, call) : null;
     const readers = topics.has('readers') ? new ReadersFollower(services, this.#context.readers, call, this.#alarm) : null;
     const seen = { scope: call.principal.scope, epoch: map.epoch, isAuditDue: true };
     const unlisten = dispatcher.listen((round) => {
       const isDue = round.haveRulesChanged || (audit !== null && mayHaveAudit(services, round, seen.scope));
       seen.isAuditDue ||= isDue;
-      if (isDue || (moves !== null && map.epoch !== seen.epoch)) this.#alarm.wake();
+      if (isDue || (moves !== null && map.epoch !== seen.epoch) || this.#restartAt(missing) !== null) this.#alarm.wake();
     });
     this.#sink.onClose(unlisten);
     for (let caller = this.#caller(); caller !== null; caller = this.#caller()) {
       // The status must not wait for a group that is away.
       dispatcher.ready().catch(() => undefined);
+      const restart = this.#restartAt(missing);
+      if (restart !== null) {
+        await this.#send([gapAt(restart), bookmarkEvent(restart)]);
+        return this.#sink.close();
+      }
       const { isAuditDue } = seen;
       Object.assign(seen, { scope: caller.scope, epoch: map.epoch, isAuditDue: dispatcher.position === null });
       await this.#sendStatus();
@@ -212,8 +199,10 @@ class AuditFollower {
   readonly #call: Call;
   /** Index up to which each group's events have been sent. */
   readonly #told: Map<string, number>;
+  readonly #missing: ReadonlySet<string>;
 
-  constructor(services: Services, call: Call, start: ReadonlyMap<string, StartPosition>) {
+  constructor(services: Services, call: Call, start: ReadonlyMap<string, StartPosition>, missing: ReadonlySet<string>) {
+    this.#missing = missing;
     this.#services = services;
     this.#call = anyState(call);
     this.#told = new Map([...start].map(([group, { index }]) => [group, index]));
@@ -224,7 +213,7 @@ class AuditFollower {
     const { map } = this.#services;
     const fresh: AuditEvent[] = [];
     const ended = map.archived.filter(({ id }) => this.#told.has(id)).map(({ id }) => id);
-    for (const group of [...ended, ...map.groups]) fresh.push(...(await this.#ofGroup(group, principal)));
+    for (const group of [...ended, ...map.groups]) if (!this.#missing.has(group)) fresh.push(...(await this.#ofGroup(group, principal)));
     if (map.epoch > 0) fresh.sort((a, b) => (a.hlc === b.hlc ? 0 : a.hlc < b.hlc ? -1 : 1));
     const named = topics.has('audit') ? await disambiguateActors(this.#services.engine, fresh) : [];
     const requests = topics.has('requests') ? requestEvents(this.#services, principal, fresh) : [];

@@ -94,7 +94,7 @@ export const streamRoutes = [
     kind: 'stream',
     summary: 'Stream console events',
     description:
-      'Server-sent events by topic. `moves` lists unfinished moves, except to callers limited to namespaces. While a group is unreachable only `cluster` is sent; `compacted` then marks where the rest resumes.',
+      'Server-sent events by topic. `moves` lists unfinished moves, except to callers limited to namespaces. The stream ends when a group becomes unreachable. With `cluster` it then starts without that group and without a `bookmark`, and ends with `compacted` when the group is back.',
     query: queries.EventsQuery,
     headers: { 'Last-Event-ID': 'Continue after this event' },
     answers: {

@@ -11,6 +11,7 @@ import { startPositions } from '../../services/streams/change-feed.ts';
 import { ServiceError } from '../../services/errors.ts';
 import type { ReadFacts } from '../../services/errors.ts';
 import { factsOf, fanOut } from '../../services/lists/fan-out.ts';
+import { type NeededGroups, groupsOfNamespace } from '../../services/lists/needed-groups.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
 import type { StartPosition } from '../../services/streams/moved-changes.ts';
 import type { Readers } from '../../services/streams/readers.ts';
@@ -64,11 +65,11 @@ export interface StreamStart extends ReadFacts {
 }
 
 /** Waits for the states that a stream starts from. A start in the future or of another history fails as a read of that version would. */
-export async function streamStart(services: Services, call: Call, since: Token): Promise<StreamStart> {
+export async function streamStart(services: Services, call: Call, since: Token, among: NeededGroups): Promise<StreamStart> {
   const { consistency } = call;
   const mode = since.length > 0 && consistency.mode !== 'linearizable' ? 'read-your-writes' : consistency.mode;
   const waiting: Call = { ...call, consistency: { ...consistency, mode, token: [...consistency.token, ...since] } };
-  const parts = await fanOut(services, waiting, () => ({ type: 'keyById', id: call.principal.keyId }), { settled: false });
+  const parts = await fanOut(services, waiting, () => ({ type: 'keyById', id: call.principal.keyId }), { settled: false, among });
   return { ...factsOf(parts), positions: startPositions(services, since, parts) };
 }
 
@@ -87,7 +88,8 @@ export async function startWatch(
   const { namespace, via = null } = input;
   if (namespace === null) requireRight(call.principal, 'read');
   else requireNamespace(call.principal, 'read', via ?? namespace);
-  const { positions, ...facts } = await streamStart(services, call, sinceToken(input.since));
+  const groups = groupsOfNamespace(services.map, namespace, input.subtree);
+  const { positions, ...facts } = await streamStart(services, call, sinceToken(input.since), groups);
   if (input.values) requireKeys(services);
   if (namespace === null || via === null) return { ...facts, data: (sink) => watch(services, readers, call, input, positions, sink) };
   services.rules.hasReached(services.engine.read(DEFAULT_GROUP, { type: 'guard' }).data);
@@ -114,7 +116,8 @@ async function watch(
   const isOutdated = consumer === undefined ? undefined : () => formatSources(services.rules.sources(consumer)) !== inherits;
   const filter = { namespacePrefix: namespace, subtree: input.subtree, keyPrefix: input.prefix, values: input.values };
   const reader = readers.follow(input.reader, input, consumer);
-  const subscription = new Subscription(services, call, start, sink, { filter, kind: 'watch', reader, isOutdated });
+  const groups = groupsOfNamespace(services.map, namespace, input.subtree);
+  const subscription = new Subscription(services, call, start, sink, { filter, groups, kind: 'watch', reader, isOutdated });
   const offers = instance === undefined || namespace === null ? null : new Offers(services, call, subscription, namespace, instance);
   try {
     await subscription.untilToken();

@@ -8,6 +8,7 @@ import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { type FanOutResult, fanOut } from './fan-out.ts';
 import { type GroupPage, type MergedPage, type MergeOrder, mergePages, shareOf, shortOf } from './merge-pages.ts';
+import type { NeededGroups } from './needed-groups.ts';
 
 export interface PageQuestion<N extends QueryName, R, P> {
   /** Upper bound of the number of groups that have rows to add. */
@@ -17,6 +18,7 @@ export interface PageQuestion<N extends QueryName, R, P> {
   /** Returns the query for the archive of a retired group; null if it has nothing to add. */
   readonly archivedOf?: ((group: string, rowsMax: number) => Query<N> | null) | undefined;
   readonly settled?: boolean | undefined;
+  readonly among?: NeededGroups | undefined;
   readonly pageOf: (part: ReadResult<AnswerOf<N>>) => GroupPage<R, P>;
   readonly order: MergeOrder<R, P>;
 }
@@ -27,7 +29,7 @@ export async function fanOutPage<N extends QueryName, R, P>(
   call: Call,
   question: PageQuestion<N, R, P>,
 ): Promise<{ readonly parts: FanOutResult<N>; readonly page: MergedPage<R, P> }> {
-  const { groups, queryOf, archivedOf = () => null, settled, pageOf, order } = question;
+  const { groups, queryOf, archivedOf = () => null, settled, among, pageOf, order } = question;
   const { rowsMax } = order;
   const share = shareOf(rowsMax, groups);
   const wholePages = (parts: FanOutResult<N>): ReadonlyMap<string, Query<N>> => {
@@ -42,6 +44,7 @@ export async function fanOutPage<N extends QueryName, R, P>(
   };
   const parts = await fanOut(services, call, (group) => queryOf(group, share), {
     settled,
+    among,
     archivedOf: (group) => archivedOf(group, share),
     again: wholePages,
   });

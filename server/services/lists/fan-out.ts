@@ -14,6 +14,7 @@ import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import type { ReadFacts } from '../errors.ts';
 import { movedError, tokenOfRead } from '../routing/placement.ts';
+import type { NeededGroups } from './needed-groups.ts';
 
 /** Interval between two attempts while ranges are moving. */
 const HOLD_MS = 15;
@@ -26,6 +27,8 @@ export type FanOutResult<N extends QueryName> = readonly ReadResult<AnswerOf<N>>
 export interface FanOutOptions<N extends QueryName> {
   /** Whether each moving range has to be in exactly one answer. True by default. */
   readonly settled?: boolean | undefined;
+  /** The groups to ask; all by default. */
+  readonly among?: NeededGroups | undefined;
   /** Returns the query for the archive of a retired group, which `default` keeps; null if it has nothing to add. */
   readonly archivedOf?: ((group: string) => Query<N> | null) | undefined;
   /** Returns better queries for groups whose answers are too short. The new answers replace the first ones. Called once. */
@@ -33,7 +36,7 @@ export interface FanOutOptions<N extends QueryName> {
 }
 
 /**
- * Asks all groups at the same time.
+ * Asks all needed groups at the same time.
  *
  * @param queryOf returns the query for a group; null if it has nothing to add
  * @throws ServiceError of the first group that cannot answer: no group is ever left out silently
@@ -42,14 +45,19 @@ export async function fanOut<N extends QueryName>(
   services: Services,
   call: Call,
   queryOf: (group: string) => Query<N> | null,
-  { settled = true, archivedOf = () => null, again = () => new Map() }: FanOutOptions<N> = {},
+  { settled = true, among, archivedOf = () => null, again = () => new Map() }: FanOutOptions<N> = {},
 ): Promise<FanOutResult<N>> {
   const { map, places, reads, sources, waits } = services;
+  const needs = (group: string): boolean => among?.needs(group) ?? true;
   const startedMs = sources.tickMs();
   const deadlineMs = startedMs + maxWaitOf(call);
   await places.ready(tokenOfRead(call), call, deadlineMs);
+  // A version of another group may be from after a move that makes it needed.
+  const others = tokenOfRead(call).filter(({ group }) => map.groups.includes(group) && !needs(group));
+  if (others.length > 0) await places.registryReady(others, call, deadlineMs);
   for (let held = false; ; held = true) {
     const { groups, epoch } = map;
+    const needed = groups.filter(needs);
     const within = (): Call => ({
       ...call,
       consistency: { ...call.consistency, maxWaitMs: Math.max(1, deadlineMs - sources.tickMs()) },
@@ -60,7 +68,7 @@ export async function fanOut<N extends QueryName>(
         ? reads.ofGroup(group, query, by)
         : { ...(await reads.ofGroup(DEFAULT_GROUP, query, by)), group, archived: true };
     const first = new Map<string, Query<N>>();
-    for (const group of groups) addTo(first, group, queryOf(group));
+    for (const group of needed) addTo(first, group, queryOf(group));
     for (const { id } of map.archived) addTo(first, id, archivedOf(id));
     const answers = await answersOf(first, (group, query) => ask(group, query, rest));
     const better = answers.failed === null ? again(answers.parts) : new Map<string, Query<N>>();
@@ -70,7 +78,8 @@ export async function fanOut<N extends QueryName>(
     map.refresh();
     const gone = map.epoch !== epoch && groups.some((group) => !map.groups.includes(group));
     if (failed !== null && !gone) throw failed.reason;
-    if (!gone && (!settled || (await agree(services, rest, parts)))) return parts;
+    const isComplete = !gone && (among === undefined || map.groups.every((group) => needed.includes(group) || !needs(group)));
+    if (isComplete && (!settled || (await agree(services, rest, parts)))) return parts;
     if (!(await waits.pause(HOLD_MS, deadlineMs, call.gone()))) throw movedError(null, map.epoch);
   }
 }

@@ -104,6 +104,11 @@ export class PlacementResolver {
     };
   }
 
+  /** Records that the registry here has every move by which a group had taken over a range at an index. */
+  explained(group: string, index: number): void {
+    if (index > (this.#confirmed.get(group) ?? 0)) this.#confirmed.set(group, index);
+  }
+
   /** The place of a whole group. Call `ready` first. */
   ofGroup(group: string, token: Token): RequestPlacement {
     return { group, namespace: null, ...this.#map.demand(group, null, token), unexplained: EMPTY_TOKEN };

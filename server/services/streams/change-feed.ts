@@ -10,7 +10,9 @@ import { DEFAULT_GROUP, REGISTRY_GROUP, type Token } from '../../../lib/contract
 import type { Query, ReadAnswer } from '../../state/types.ts';
 import type { WatchCommand } from '../../state/watch-types.ts';
 import type { Call } from '../call.ts';
+import type { GroupFacts } from '../errors.ts';
 import type { Routing } from '../routing/routing.ts';
+import type { NeededGroups } from '../lists/needed-groups.ts';
 import { MovedChanges } from './moved-changes.ts';
 import type { StartPosition } from './moved-changes.ts';
 import { LOG_START, StreamPosition } from './stream-position.ts';
@@ -29,15 +31,28 @@ export interface FeedRound {
   quietUntil?(group: string, afterIndex: number): LogPosition | null;
   /** Awaited before the first read. */
   turn?(): Promise<void>;
+  /** Whether the changes of a group count as expired, because the feed has no position in it. */
+  isUnknown?(group: string): boolean;
+  /** Gets `GroupFacts.replica` of each page that another node has read. */
+  onRemote?(group: string, replica: string, applied: LogPosition): void;
+  /** Gets the error of a group's read, after which the round continues with the next group. By default it is thrown. */
+  onFailure?(group: string, error: unknown): void;
 }
 
 /** Next item of a feed. */
 export type FeedItem =
   | { readonly kind: 'change'; readonly group: string; readonly command: WatchCommand }
-  /** The group no longer has all changes that the stream has not read yet. */
-  | { readonly kind: 'compacted'; readonly group: string; readonly oldest: LogPosition; readonly applied: LogPosition };
+  /** The group no longer has all changes that the stream has not read yet. `isHeld`: `applied` includes a move that the registry here lacks. */
+  | {
+      readonly kind: 'compacted';
+      readonly group: string;
+      readonly oldest: LogPosition;
+      readonly applied: LogPosition;
+      readonly isHeld: boolean;
+    };
 
-type Page = Pick<ReadAnswer<'changes'>, 'data' | 'applied' | 'ownershipIndex' | 'guard'> & { readonly archived: boolean };
+type Page = Pick<ReadAnswer<'changes'>, 'data' | 'applied' | 'ownershipIndex' | 'guard'> &
+  Pick<GroupFacts, 'replica'> & { readonly archived: boolean };
 
 /** Reads a page of a group's changes, wherever they are. Null if the group has just been retired: the next read finds its archive. */
 export async function readPage(services: Routing, call: Call, group: string, query: Query<'changes'>): Promise<Page | null> {
@@ -45,10 +60,10 @@ export async function readPage(services: Routing, call: Call, group: string, que
   const archived = map.archived.some(({ id }) => id === group);
   const [asked, question] = archived ? [DEFAULT_GROUP, { ...query, of: group }] : [group, query];
   try {
-    const { data, applied, ownershipIndex, guard } = remote.isHere(asked)
+    const { data, applied, ownershipIndex, guard, replica }: Omit<Page, 'archived'> = remote.isHere(asked)
       ? await gate.pass(question, engine.read(asked, question), call)
       : await reads.ofGroup(asked, question, call);
-    return { data, applied, ownershipIndex, guard, archived };
+    return { data, applied, ownershipIndex, guard, replica, archived };
   } catch (error) {
     map.refresh();
     if (!archived && map.archived.some(({ id }) => id === group)) return null;
@@ -68,6 +83,7 @@ export class ChangeFeed {
   readonly #services: Routing;
   readonly #call: Call;
   readonly #moved: MovedChanges;
+  readonly groups: NeededGroups;
   #position: StreamPosition;
   /** Whether the position is where the stream starts, by all moves up to then. */
   #hasBegun = false;
@@ -77,14 +93,17 @@ export class ChangeFeed {
   #waits = false;
   /** Whether the current round has advanced any group. */
   #advanced = false;
+  /** Groups whose last page stopped at a move. */
+  #held: Set<string> | null = null;
 
   /** @param start positions from `startPositions` */
-  constructor(services: Routing, call: Call, start: ReadonlyMap<string, StartPosition>) {
+  constructor(services: Routing, call: Call, start: ReadonlyMap<string, StartPosition>, groups: NeededGroups) {
     this.#services = services;
+    this.groups = groups;
     this.#position = this.#startingAt(start);
     this.#isResumed = [...start.values()].some(({ askedFrom }) => askedFrom !== null);
     this.#call = anyState(call);
-    this.#moved = new MovedChanges(services, this.#call, start);
+    this.#moved = new MovedChanges(services, this.#call, start, groups);
   }
 
   #startingAt(start: ReadonlyMap<string, LogPosition>): StreamPosition {
@@ -95,6 +114,17 @@ export class ChangeFeed {
   /** Position after the last item. */
   get position(): StreamPosition {
     return this.#position;
+  }
+
+  /** Whether changes wait for a move: for the registry here to know it, or for the last changes of the group that has given the range. */
+  get isHeld(): boolean {
+    return (
+      !this.#hasBegun || [...(this.#held ?? [])].some((group) => this.groups.needs(group) && this.#services.map.groups.includes(group))
+    );
+  }
+
+  get hasBegun(): boolean {
+    return this.#hasBegun;
   }
 
   /** Whether the token may be sent. Until the moves after a resumed stream's start are known, it could skip changes in the receiving group. */
@@ -123,27 +153,40 @@ export class ChangeFeed {
     let hasTurn = false;
     for (const group of [...ending, ...this.#services.map.groups]) {
       const target = readsAll || ending.includes(group) ? Infinity : round.target(group);
-      if (this.#position.indexIn(group) >= target) continue;
+      if (this.#position.indexIn(group) >= target || !this.#reads(group)) continue;
       if (!hasTurn && round.turn !== undefined) await round.turn();
       hasTurn = true;
       const quiet = round.quietUntil?.(group, this.#position.indexIn(group)) ?? null;
       if (quiet !== null && this.#waitsAt(group, quiet) === null) this.#advance(group, quiet);
-      if (this.#position.indexIn(group) < target) yield* this.#page(group, round.query, target);
+      try {
+        if (this.#position.indexIn(group) < target) yield* this.#page(group, round, target);
+      } catch (error) {
+        if (round.onFailure === undefined || ending.includes(group)) throw error;
+        round.onFailure(group, error);
+      }
     }
     if (this.#waits && (this.#advanced || !readsAll)) this.behind = true;
   }
 
-  async *#page(group: string, query: FeedQuery, target: number): AsyncGenerator<FeedItem> {
+  /** The archive of a retired group is in `default`, so it can always be read. */
+  #reads(group: string): boolean {
+    return this.groups.needs(group) || this.#services.map.hasEnded(group);
+  }
+
+  async *#page(group: string, round: FeedRound, target: number): AsyncGenerator<FeedItem> {
     const afterIndex = this.#position.indexIn(group);
-    const page = await readPage(this.#services, this.#call, group, { type: 'changes', afterIndex, ...query });
+    const page = await readPage(this.#services, this.#call, group, { type: 'changes', afterIndex, ...round.query });
     if (page === null) {
       this.behind = true;
       return;
     }
-    const { data, applied, archived, ownershipIndex = 0 } = page;
+    const { data, applied, archived, replica, ownershipIndex = 0 } = page;
+    if (replica !== undefined) round.onRemote?.(group, replica, applied);
     const held = archived ? null : await this.#moved.unexplainedFrom(group, ownershipIndex);
-    if (data.kind === 'compacted') {
-      yield { kind: 'compacted', group, oldest: data.oldest, applied };
+    if (held === null) this.#held?.delete(group);
+    else (this.#held ??= new Set()).add(group);
+    if (data.kind === 'compacted' || round.isUnknown?.(group) === true) {
+      yield { kind: 'compacted', group, oldest: data.kind === 'compacted' ? data.oldest : applied, applied, isHeld: held !== null };
       return;
     }
     const isHeld = ({ index }: LogPosition): boolean => held !== null && index >= held;
@@ -184,7 +227,7 @@ export class ChangeFeed {
     const position = this.#position;
     const starts = map.registry.ledger
       .filter(({ to, toStartIndex }) => to === group && next.index >= toStartIndex && position.indexIn(group) < toStartIndex)
-      .filter(({ from, fromFinalIndex }) => map.knows(from) && position.indexIn(from) < fromFinalIndex)
+      .filter(({ from, fromFinalIndex }) => map.knows(from) && this.#reads(from) && position.indexIn(from) < fromFinalIndex)
       .map(({ toStartIndex }) => toStartIndex);
     return starts.length === 0 ? null : Math.min(...starts) - 1;
   }
@@ -197,6 +240,7 @@ export class ChangeFeed {
     const { engine, reads, remote } = this.#services;
     const [at, index] = [this.#position.groups.get(group) ?? LOG_START, this.#waitsAt(group, next) ?? 0];
     this.#waits = true;
+    (this.#held ??= new Set()).add(group);
     if (index <= at.index) return;
     // The term is not validated in a retired group, nor below the oldest one that is kept.
     let { term } = next;
@@ -217,6 +261,13 @@ export class ChangeFeed {
   skip(group: string, to: LogPosition): void {
     const isRetired = this.#services.map.archived.some(({ id }) => id === group);
     this.#position = isRetired ? this.#position.after(group) : this.#position.at(group, to);
+  }
+
+  /** Takes the positions of the groups that this feed does not follow. @param other has passed no move that the registry here lacks */
+  adopt(other: StreamPosition): void {
+    if (!this.#hasBegun) return;
+    for (const [group, at] of other.groups)
+      if (at.index > this.#position.indexIn(group) && !this.#reads(group)) this.#position = this.#position.at(group, at);
   }
 
   /** Continues after a position up to which the stream got its changes from the dispatcher. */

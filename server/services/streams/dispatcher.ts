@@ -3,24 +3,26 @@
  * from then on shares the dispatcher's position, so it costs nothing until a change or its bookmark is due. Whatever the dispatcher cannot
  * do at once for a stream, the stream does itself: it is released at a known position, reads the state, and joins again.
  *
- * One loop does all that sends to a stream or releases it. Between its steps, every member has got everything up to `position`.
+ * One loop does all that sends to a stream or releases it. Between its steps, every member has got everything up to `position`. A group that cannot
+ * be read is left out, and only the streams that follow it end.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { ReplicaUnavailableError } from '../../engine/types.ts';
 import type { WatchCommand } from '../../state/watch-types.ts';
-import type { Call } from '../call.ts';
 import type { Routing } from '../routing/routing.ts';
 import { requireFreshEnough } from '../routing/staleness.ts';
 import { type Audience, Audiences, type Filter } from './audiences.ts';
 import { BOOKMARK_MS, Bookmarks } from './bookmarks.ts';
-import { ChangeFeed, type FeedQuery, readPage, startPositions } from './change-feed.ts';
+import { ChangeFeed, type FeedQuery, type FeedRound, readPage, startPositions } from './change-feed.ts';
 import { Delivery, type Dispatched } from './delivery.ts';
+import { allGroupsBut } from '../lists/needed-groups.ts';
 import { RecentChanges } from './recent-changes.ts';
 import { Alarm, type Frames } from './stream-event.ts';
 import type { StreamPosition } from './stream-position.ts';
 import { Turns } from './turns.ts';
+import { NODE_CALL, UnreadableGroups, errorOf } from './unreadable-groups.ts';
 
 /** Interval at which groups without a replica on this node are asked for changes. */
 const REMOTE_POLL_MS = 250;
@@ -32,29 +34,11 @@ const PUBLISH_MS = 1_000;
 const [SLICE_WORK, WORK_BYTES] = [64, 8 * 1024];
 const EVERYTHING: FeedQuery = { namespacePrefix: null, keyPrefix: '', scope: null, values: false, rowsMax: 1_000, bytesMax: 256 * 1024 };
 
-/** The node's own call. It sees everything, so what it reads reaches a client only through that client's filter and the gate. */
-const NODE_CALL: Call = {
-  principal: {
-    keyId: '',
-    name: 'system',
-    grants: [{ role: 'admin', scope: null }],
-    role: 'admin',
-    scope: null,
-    via: 'bearer',
-    expiresAtMs: null,
-  },
-  requestId: 'dispatcher',
-  consistency: { token: [], mode: 'eventual', maxWaitMs: null, onTimeout: 'fail', node: null },
-  gone: () => new AbortController().signal,
-  relayed: false,
-  restricted: 'unchecked',
-};
-
 /** A stream that has joined. Each method gets the position up to which it has got everything. */
 export interface Member {
   /** @returns the number of bytes that were sent; null to be released instead */
   deliver(delivery: Delivery, position: StreamPosition): number | null;
-  /** Checks the caller's access, and sends a bookmark if one is due. @returns null to be released */
+  /** Checks the caller's access and groups, and sends a bookmark if one is due. @returns null to be released */
   check(isBookmarkDue: boolean, position: StreamPosition): number | null;
   /** The stream gets nothing more until it joins again. @param failure why the stream has to end */
   released(position: StreamPosition, failure?: Error): void;
@@ -65,16 +49,15 @@ export interface Round {
   readonly before: StreamPosition;
   readonly after: StreamPosition;
   readonly commands: readonly WatchCommand[];
-  /** Whether changes may have been missed: the dispatcher has just started, has skipped expired changes, or has failed. */
+  /** Whether changes may have been missed: the dispatcher has just started, has skipped expired changes, has lost a group, or has failed. */
   readonly hasGap: boolean;
   readonly haveRulesChanged: boolean;
 }
 
-const errorOf = (thrown: unknown): Error => (thrown instanceof Error ? thrown : new Error(String(thrown)));
-
 export class Dispatcher {
   readonly turns: Turns;
   readonly bookmarks: Bookmarks;
+  readonly unreadable: UnreadableGroups;
   readonly #routing: Routing;
   readonly #stopping: AbortSignal;
   readonly #alarm = new Alarm();
@@ -85,6 +68,7 @@ export class Dispatcher {
   readonly #listeners = new Set<(round: Round) => void>();
   #started: Promise<void> | null = null;
   #state: { position: StreamPosition; recent: RecentChanges } | null = null;
+  #feed: ChangeFeed | null = null;
   #wantedAtMs = 0;
   #rulesEpoch = 0;
   #work = 0;
@@ -94,6 +78,7 @@ export class Dispatcher {
     this.#stopping = stopping;
     this.turns = new Turns(() => routing.waits.nowMs());
     this.bookmarks = new Bookmarks(routing);
+    this.unreadable = new UnreadableGroups(routing, () => this.#alarm.wake());
   }
 
   /** Position at which a stream can join; null while the dispatcher does not run. */
@@ -104,7 +89,7 @@ export class Dispatcher {
   /**
    * Starts the dispatcher unless it runs. It misses no change after that, and stops a while after its last member and listener have left.
    *
-   * @throws ServiceError if a group cannot be read
+   * @throws ServiceError if `default` cannot be read
    */
   async ready(): Promise<void> {
     this.#wantedAtMs = this.#routing.waits.nowMs();
@@ -115,9 +100,16 @@ export class Dispatcher {
     await this.#started;
   }
 
-  /** Makes a stream a member, unless it is behind. It may be ahead. */
-  join(member: Member, filter: Filter, position: StreamPosition): boolean {
-    if (this.#state === null || !position.covers(this.#state.position)) return false;
+  /** Gives a stream the positions of the groups that it does not follow. */
+  share(feed: ChangeFeed): void {
+    // Until the dispatcher's feed has begun, it may be past a move that brings the stream's namespace into such a group.
+    if (this.#state !== null && this.#feed?.hasBegun === true) feed.adopt(this.#state.position);
+  }
+
+  /** Makes a stream a member, unless it is behind or follows a group that is left out. It may be ahead. */
+  join(member: Member, filter: Filter, feed: ChangeFeed): boolean {
+    this.share(feed);
+    if (this.#state === null || !feed.position.covers(this.#state.position) || this.unreadable.faultOf(feed.groups) !== null) return false;
     this.#members.set(member, { audience: this.#audiences.add(filter, member), dueMs: this.#routing.waits.nowMs() + BOOKMARK_MS });
     // The first member needs a timer for its bookmark.
     if (this.#members.size === 1) this.#alarm.wake();
@@ -155,16 +147,11 @@ export class Dispatcher {
   }
 
   async #start(): Promise<void> {
-    const { map, reads, rules } = this.#routing;
-    const { groups } = map;
-    const reading = await Promise.allSettled(groups.map(async (group) => reads.ofGroup(group, { type: 'keyById', id: '' }, NODE_CALL)));
-    map.refresh();
-    // A group may have been retired meanwhile.
-    const failed = reading.find((read, at) => read.status === 'rejected' && map.groups.includes(groups[at] ?? ''));
-    if (failed?.status === 'rejected') throw failed.reason;
-    const now = reading.flatMap((read) => (read.status === 'fulfilled' ? [read.value] : []));
-    const feed = new ChangeFeed(this.#routing, NODE_CALL, startPositions(this.#routing, [], now));
-    this.#rulesEpoch = rules.epoch();
+    const now = await this.unreadable.start();
+    const feed = new ChangeFeed(this.#routing, NODE_CALL, startPositions(this.#routing, [], now), allGroupsBut(this.unreadable));
+    await feed.begin();
+    this.#feed = feed;
+    this.#rulesEpoch = this.#routing.rules.epoch();
     void this.#run(feed, this.#restartAt(feed.position));
   }
 
@@ -181,6 +168,9 @@ export class Dispatcher {
   async #run(feed: ChangeFeed, start: { position: StreamPosition; recent: RecentChanges }): Promise<void> {
     const { engine, map, remote, waits } = this.#routing;
     const listening = new Map<string, () => void>();
+    /** Groups in which the feed has no position, because they could not be read at its start. */
+    const unknown = new Set(this.unreadable.groups);
+    let checked = '';
     let state = start;
     let pollAtMs = 0;
     let failure: Error | undefined;
@@ -202,21 +192,20 @@ export class Dispatcher {
             );
         const polls = feed.behind || waits.nowMs() >= pollAtMs;
         const target = (group: string): number => (here.includes(group) ? engine.view(group).appliedIndex : polls ? Infinity : 0);
-        const items: Dispatched[] = [];
-        let hasGap = false;
-        for await (const item of feed.next({ query: EVERYTHING, target })) {
-          if (item.kind === 'change') items.push({ group: item.group, command: item.command, after: feed.position });
-          else feed.skip(item.group, item.applied);
-          hasGap ||= item.kind === 'compacted';
-        }
+        this.unreadable.update();
+        const { items, hasGap } = await this.#read(feed, target, unknown);
         if (polls) pollAtMs = waits.nowMs() + REMOTE_POLL_MS;
+        // A member starts to follow an unreadable group when that fails, or when its namespace moves there.
+        const outages = this.unreadable.groups.length === 0 ? '' : `${this.unreadable.changes} ${map.epoch}`;
+        if (outages !== '' && outages !== checked) await this.#checkGroups(state.position);
+        checked = outages;
         if (hasGap) {
           const { position } = state;
           state = this.#restartAt(feed.position);
           await this.#each([...this.#members.keys()], position, () => null);
         } else await this.#step(state, items, feed.position, here);
         if (!feed.behind) this.bookmarks.backlogSinceMs = null;
-        const wakeAtMs = Math.min(this.#nextTickMs(), here.length < map.groups.length ? pollAtMs : Infinity);
+        const wakeAtMs = Math.min(this.#nextTickMs(), here.length < map.groups.length || outages !== '' ? pollAtMs : Infinity);
         if (feed.behind) await nextTurn();
         else await this.#alarm.sleep(Math.max(1, wakeAtMs - waits.nowMs()), this.#stopping);
       }
@@ -224,10 +213,43 @@ export class Dispatcher {
       failure = errorOf(error);
     }
     for (const end of listening.values()) end();
-    [this.#state, this.#started, this.bookmarks.backlogSinceMs] = [null, null, null];
+    [this.#state, this.#started, this.bookmarks.backlogSinceMs, this.bookmarks.heldSinceMs] = [null, null, null, null];
     // A failure can leave members at different positions, so it ends their streams. Clients resume from their last events.
     const { position } = state;
     for (const member of this.#members.keys()) this.#release(member, position, failure);
+    this.#tell({ before: position, after: position, commands: [], hasGap: true, haveRulesChanged: false });
+  }
+
+  async #read(
+    feed: ChangeFeed,
+    target: FeedRound['target'],
+    unknown: Set<string>,
+  ): Promise<{ readonly items: readonly Dispatched[]; readonly hasGap: boolean }> {
+    const round: FeedRound = {
+      query: EVERYTHING,
+      target,
+      isUnknown: (group) => unknown.has(group),
+      onRemote: (...polled) => this.bookmarks.polled(...polled),
+      onFailure: (group, error) => this.unreadable.add(group, error),
+    };
+    const items: Dispatched[] = [];
+    let hasGap = false;
+    for await (const item of feed.next(round)) {
+      if (item.kind === 'change') items.push({ group: item.group, command: item.command, after: feed.position });
+      else if (!item.isHeld) {
+        feed.skip(item.group, item.applied);
+        unknown.delete(item.group);
+        hasGap = true;
+      }
+    }
+    this.bookmarks.heldSinceMs = feed.isHeld ? (this.bookmarks.heldSinceMs ?? this.#routing.waits.nowMs()) : null;
+    if (feed.hasBegun) for (const [group, { index }] of feed.position.groups) this.#routing.places.explained(group, index);
+    return { items, hasGap };
+  }
+
+  /** Ends the streams that follow an unreadable group. Listeners read again, which fails for those that need it. */
+  async #checkGroups(position: StreamPosition): Promise<void> {
+    await this.#each(this.#members.keys(), position, (member) => member.check(false, position));
     this.#tell({ before: position, after: position, commands: [], hasGap: true, haveRulesChanged: false });
   }
 

@@ -5,6 +5,7 @@
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import type { Call } from '../call.ts';
 import type { Routing } from '../routing/routing.ts';
+import type { NeededGroups } from '../lists/needed-groups.ts';
 
 /** Position at which a stream starts in a group. */
 export interface StartPosition extends LogPosition {
@@ -18,12 +19,14 @@ export interface StartPosition extends LogPosition {
 export class MovedChanges {
   readonly #services: Routing;
   readonly #call: Call;
+  readonly #groups: NeededGroups;
   #start: ReadonlyMap<string, StartPosition>;
   /** Per group, the latest change of its moves that the registry here is known to reflect. */
   #explained: Map<string, number> | null = null;
 
   /** @param call call for reads that accept any state of a replica */
-  constructor(services: Routing, call: Call, start: ReadonlyMap<string, StartPosition>) {
+  constructor(services: Routing, call: Call, start: ReadonlyMap<string, StartPosition>, groups: NeededGroups) {
+    this.#groups = groups;
     this.#services = services;
     this.#call = call;
     this.#start = start;
@@ -38,7 +41,7 @@ export class MovedChanges {
     const { engine, map, reads, remote } = this.#services;
     for (const group of map.groups) {
       const start = this.#start.get(group)?.index ?? 0;
-      if (map.epoch === 0 || start === 0) continue;
+      if (map.epoch === 0 || start === 0 || !this.#groups.needs(group)) continue;
       const query = { type: 'move', move: '' } as const;
       const { ownershipIndex = 0 } = remote.isHere(group) ? engine.read(group, query) : await reads.ofGroup(group, query, this.#call);
       const from = await this.unexplainedFrom(group, ownershipIndex);
@@ -53,10 +56,11 @@ export class MovedChanges {
    * start early enough.
    */
   #startEarlier(): boolean {
-    for (const { from, to, fromFinalIndex, toStartIndex } of this.#services.map.registry.ledger) {
+    for (const { from, to, range, fromFinalIndex, toStartIndex } of this.#services.map.registry.ledger) {
       const [before, after] = [this.#start.get(from), this.#start.get(to)];
       const askedFrom = toStartIndex - 1;
       if ((before?.askedFrom ?? Infinity) >= fromFinalIndex || (after?.askedFrom ?? Infinity) <= askedFrom) continue;
+      if (!this.#groups.concerns(range)) continue;
       const isEarly = after !== undefined && after.index <= askedFrom;
       this.#start = new Map(this.#start).set(to, { ...(isEarly ? after : this.#positionAt(to, askedFrom)), askedFrom });
       return true;

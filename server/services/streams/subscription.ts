@@ -9,6 +9,7 @@ import { changeEvent, compactedEvent } from './change-events.ts';
 import { ChangeFeed, type FeedRound } from './change-feed.ts';
 import type { Delivery } from './delivery.ts';
 import type { Member } from './dispatcher.ts';
+import type { NeededGroups } from '../lists/needed-groups.ts';
 import type { StartPosition } from './moved-changes.ts';
 import { type EventSink, type Frames, type StreamEvent, framesOf } from './stream-event.ts';
 import type { StreamPosition } from './stream-position.ts';
@@ -28,6 +29,7 @@ export interface OrderedEvents {
 
 export interface SubscriptionOptions {
   readonly filter: Omit<Filter, 'scope'>;
+  readonly groups: NeededGroups;
   /** A watch gets bookmarks, and ends at a gap. The console continues after one. */
   readonly kind: 'watch' | 'console';
   /** Gets the token of what is sent. */
@@ -56,7 +58,7 @@ export class Subscription implements Member {
   #resume: ((failure?: Error) => void) | null = null;
 
   constructor(services: Services, call: Call, start: ReadonlyMap<string, StartPosition>, sink: EventSink, options: SubscriptionOptions) {
-    this.feed = new ChangeFeed(services, call, start);
+    this.feed = new ChangeFeed(services, call, start, options.groups);
     this.#services = services;
     this.#call = call;
     this.#sink = sink;
@@ -75,6 +77,10 @@ export class Subscription implements Member {
   /** Waits until the feed's token may be sent, or the stream has ended. */
   async untilToken(): Promise<void> {
     while (!this.#sink.isClosed && !(await this.feed.hasToken())) await sleep(RETRY_MS);
+    const { dispatcher, map } = this.#services;
+    if (map.groups.every((group) => this.feed.groups.needs(group))) return;
+    await Promise.all([dispatcher.ready(), this.feed.begin()]);
+    dispatcher.share(this.feed);
   }
 
   /** Sends an event if the caller still has access, and waits until the client can take more. */
@@ -104,6 +110,7 @@ export class Subscription implements Member {
     const { dispatcher } = this.#services;
     for (let toEnd = isFirst; ;) {
       await dispatcher.ready();
+      await dispatcher.unreadable.require(this.feed.groups);
       await this.#sink.flushed();
       this.#authorize();
       if (this.#sink.isClosed) return undefined;
@@ -115,14 +122,15 @@ export class Subscription implements Member {
       );
       if (this.feed.behind) continue;
       const hasBegun = await this.feed.begin();
+      dispatcher.share(this.feed);
       for (const event of hasBegun ? ((await ordered?.events(this.feed.position)) ?? []) : []) await this.send(event);
       this.#requireCurrent();
       // Clients take the second bookmark as the sign that they have caught up.
       if (toEnd && hasBegun && this.#kind === 'watch' && this.#authorize() !== 'ended')
-        this.#write(dispatcher.bookmarks.of(this.feed.position, this.#filter, false));
+        this.#write(dispatcher.bookmarks.of(this.feed.position, this.#filter, this.feed.groups, false));
       toEnd &&= !hasBegun;
       if (this.#authorize() !== 'same' || this.#isWoken) continue;
-      if (hasBegun && dispatcher.join(this, this.#filter, this.feed.position)) return this.#untilReleased();
+      if (hasBegun && dispatcher.join(this, this.#filter, this.feed)) return this.#untilReleased();
       if (this.feed.position === from && dispatcher.position === shared) await sleep(RETRY_MS);
     }
   }
@@ -165,11 +173,18 @@ export class Subscription implements Member {
   }
 
   check(isBookmarkDue: boolean, position: StreamPosition): number | null {
+    const fault = this.#services.dispatcher.unreadable.faultOf(this.feed.groups);
+    if (fault !== null) throw fault;
     if (this.#authorize() !== 'same' || this.#isOutdated?.() === true) return null;
     if (!isBookmarkDue || this.#kind !== 'watch' || this.#sink.isBusy) return 0;
     this.#isAhead &&= !position.covers(this.feed.position);
     return this.#write(
-      this.#services.dispatcher.bookmarks.of(this.#isAhead ? this.feed.position.merged(position) : position, this.#filter, true),
+      this.#services.dispatcher.bookmarks.of(
+        this.#isAhead ? this.feed.position.merged(position) : position,
+        this.#filter,
+        this.feed.groups,
+        true,
+      ),
     );
   }
 

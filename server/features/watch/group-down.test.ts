@@ -1,0 +1,206 @@
+/** A group that is down affects only the requests that need it, and those neither skip a change nor look fresh. */
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { createClient } from '../../../lib/client/create-client.ts';
+import { entryPath } from '../../../lib/contract/api-paths.ts';
+import { SYSTEM_SOURCES } from '../../services/settings.ts';
+import { ShardJob } from '../shards/testing/manual-mover.ts';
+import { apiFixture, ask } from '../testing/api-fixture.ts';
+import { outagesAt } from './testing/outages.ts';
+import { StreamClient } from './testing/stream-client.ts';
+
+const start = apiFixture();
+
+async function until(condition: () => unknown): Promise<void> {
+  await expect.poll(async () => Boolean(await condition()), { interval: 5 }).toBe(true);
+}
+
+const valuesOf = (client: StreamClient): readonly unknown[] =>
+  client
+    .named('change')
+    .flatMap(({ data }) => (data['changes'] as { value?: string; key: string }[]).map(({ value, key }) => value ?? key));
+
+/** `far` is in the group `eu`, and `near` in `default`. Writes go to n1, and everything else to n2. */
+async function prepared({ hasReplica = false, runsJobs = false } = {}) {
+  const clock = { laterMs: 0 };
+  const sources = { ...SYSTEM_SOURCES, tickMs: () => performance.now() + clock.laterMs };
+  const { app, apis } = start({ nodes: ['n1', 'n2'], sources, runsJobs });
+  const [node, engine, mover] = [apis.apps[1]!, apis.cluster.engine('n2'), new ShardJob(apis.cluster)];
+  apis.cluster.raiseLevel();
+  if (!hasReplica) engine.without.add('eu');
+  await ask(app, 'POST', '/api/v1/cluster/groups', { id: 'eu' });
+  const move = async (prefix: string, group: string): Promise<void> => {
+    await ask(app, 'PUT', '/api/v1/cluster/routes', { prefix, group });
+    await mover.driveAll();
+  };
+  const put = async (namespace: string, value: string, key = 'k'): Promise<string> =>
+    String((await ask(app, 'PUT', entryPath(namespace, key), { value })).headers['x-confman-token']);
+  await move('far', 'eu');
+  await Promise.all([put('near', 'first'), put('far', 'first'), node.ready()]);
+  const open = (path: string, headers: Readonly<Record<string, string>> = {}): StreamClient => {
+    const client = new StreamClient(node, `/api/v1/${path}`, { 'x-api-key': apis.adminKey, ...headers });
+    onTestFinished(() => void client.destroy());
+    return client;
+  };
+  const watch = async (namespace: string, headers: Readonly<Record<string, string>> = {}): Promise<StreamClient> => {
+    const client = open(`watch?namespace=${namespace}&values=true`, headers);
+    await until(() => client.named('bookmark').length >= 2 || client.hasEnded);
+    return client;
+  };
+  const get = async (url: string, headers: Readonly<Record<string, string>> = {}) =>
+    node.inject({ url, headers: { authorization: `Bearer ${apis.adminKey}`, ...headers } });
+  return { apis, clock, engine, move, put, open, watch, get, ...outagesAt(engine) };
+}
+
+const lastId = ({ events }: StreamClient) => ({ 'last-event-id': events.findLast(({ id }) => id !== null)?.id ?? '' });
+
+test('streams of other groups stay open, start and resume on a node that is cut off, and the group loses no change', async () => {
+  const bed = await prepared();
+  const [near, far] = [await bed.watch('near'), await bed.watch('far')];
+  bed.unreachable.add('eu');
+  bed.leaderless.add('default');
+  await bed.put('far', 'missed');
+  await until(() => far.hasEnded);
+  const [fresh, resumed] = [await bed.watch('near'), await bed.watch('near', lastId(near))];
+  await bed.put('near', 'second');
+  for (const client of [near, fresh, resumed]) await expect.poll(() => valuesOf(client)).toEqual(['second']);
+  expect([(await bed.watch('far', lastId(far))).status, near.hasEnded]).toEqual([503, false]);
+  bed.unreachable.clear();
+  expect(valuesOf(await bed.watch('far', lastId(far)))).toEqual(['missed']);
+});
+
+test.each([true, false])('a stream ends when its namespace moves to an unreachable group (down from the start: %s)', async (isEarly) => {
+  const bed = await prepared();
+  if (isEarly) bed.unreachable.add('eu');
+  const [near, far] = [await bed.watch('near'), await bed.watch('far')];
+  bed.unreachable.add('eu');
+  await until(() => far.hasEnded);
+  expect(near.hasEnded).toBe(false);
+  await bed.move('near', 'eu');
+  await bed.put('near', 'there');
+  await bed.move('near', 'default');
+  await bed.put('near', 'back');
+  await until(() => near.hasEnded);
+  bed.unreachable.clear();
+  expect([...valuesOf(near), ...valuesOf(await bed.watch('near', lastId(near)))]).toEqual(['there', 'back']);
+});
+
+test.each([
+  ['unreachable', false],
+  ['leaderless', true],
+] as const)('requests that do not need a group work while it is %s', async (kind, hasReplica) => {
+  const bed = await prepared({ hasReplica });
+  // The token of a write that the replica here lacks.
+  if (hasReplica) bed.engine.holdApply(true, 'eu');
+  const token = await bed.put('far', 'second');
+  bed[kind].add('eu');
+  const requests = (namespace: string): readonly string[] => [
+    `/api/v1/namespaces?prefix=${namespace}`,
+    `/api/v1/audit?namespace=${namespace}`,
+    `/api/v1/namespaces/${namespace}/resolved`,
+    `/v1/kv/${namespace}/k`,
+    `/v1/kv/${namespace}/?recurse`,
+    `/v1/kv/${namespace}/k?index=1&wait=1s`,
+  ];
+  for (const demand of [{ 'x-confman-consistency': 'linearizable' }, { 'x-confman-min-version': token }]) {
+    const headers = { 'if-none-match': '"outdated"', prefer: 'wait=60', ...demand };
+    await bed.put('near', Object.keys(demand).join());
+    for (const url of requests('near')) expect([url, (await bed.get(url, headers)).statusCode]).toEqual([url, 200]);
+    expect((await bed.watch('near', demand)).status).toBe(200);
+  }
+  const brief = { 'x-confman-min-version': token, 'x-confman-max-wait': '10ms' };
+  for (const url of requests('far').filter((one) => kind === 'unreachable' || one.startsWith('/api')))
+    expect([url, (await bed.get(url, brief)).statusCode >= 500]).toEqual([url, true]);
+});
+
+test('a waiting poll fails if it needs the group, and otherwise gets its change', async () => {
+  const bed = await prepared();
+  const poll = async (namespace: string) => {
+    const url = `/api/v1/namespaces/${namespace}/resolved`;
+    return bed.get(url, { 'if-none-match': String((await bed.get(url)).headers.etag), prefer: 'wait=600' });
+  };
+  const [near, far] = [poll('near'), poll('far')];
+  await until(async () => (await bed.get('/metrics')).body.includes('confman_blocking_queries 2'));
+  bed.unreachable.add('eu');
+  expect((await far).json()).toMatchObject({ code: 'group-unreachable' });
+  await bed.put('near', 'second');
+  expect((await near).body).toContain('second');
+});
+
+test('a blocking query with ?stale needs no leader', async () => {
+  const bed = await prepared({ hasReplica: true });
+  await bed.put('far', 'second');
+  const index = Number((await bed.get('/v1/kv/far/k')).headers['x-consul-index']);
+  bed.leaderless.add('default').add('eu');
+  for (const known of [index - 1, index])
+    expect(await bed.get(`/v1/kv/far/k?raw&stale&index=${known}&wait=10ms`)).toMatchObject({ statusCode: 200, body: 'second' });
+});
+
+test.each([true, false])('the console keeps getting the changes of other groups (down from the start: %s)', async (isEarly) => {
+  const bed = await prepared();
+  if (isEarly) bed.unreachable.add('eu');
+  const path = 'events?topics=cluster,changes,audit';
+  const [whole, far] = [bed.open(path), await bed.watch('far')];
+  await until(() => whole.events.length > 0);
+  bed.unreachable.add('eu');
+  await until(() => far.hasEnded && (isEarly || whole.hasEnded));
+  const partial = isEarly ? whole : bed.open(path, lastId(whole));
+  await until(() => partial.named('compacted').length === 1);
+  await bed.put('far', 'v', 'missed');
+  await bed.put('near', 'v', 'near');
+  const keysOf = (client: StreamClient): unknown => [valuesOf(client), client.named('audit').map(({ data }) => data['key'])];
+  await expect.poll(() => keysOf(partial)).toEqual([['near'], ['near']]);
+  // The console takes a bookmark as the sign that it gets all changes.
+  expect(partial.named('bookmark')).toEqual([]);
+  bed.unreachable.clear();
+  await until(() => partial.hasEnded);
+  expect(partial.events.slice(-2)).toMatchObject([{ event: 'compacted' }, { event: 'bookmark' }]);
+  const next = bed.open(path, lastId(partial));
+  await bed.put('far', 'v', 'later');
+  await until(() => valuesOf(next).includes('later'));
+  expect(valuesOf(next)).not.toContain('k');
+});
+
+test('a stream is stale if the replica on another node is, and not because of a group that it does not need', async () => {
+  const bed = await prepared();
+  const [near, far] = [await bed.watch('near'), await bed.watch('far')];
+  const other = bed.apis.cluster.engine('n1');
+  const view = other.view.bind(other);
+  vi.spyOn(other, 'view').mockImplementation((group) => ({ ...view(group), stale: group === 'eu' }));
+  await until(() => {
+    bed.clock.laterMs += 1_000;
+    return far.named('bookmark').at(-1)?.data['stale'];
+  });
+  expect(near.named('bookmark').filter(({ data }) => data['stale'])).toEqual([]);
+});
+
+test('a stream is stale while the dispatcher waits for a lagging group', async () => {
+  const bed = await prepared({ hasReplica: true });
+  const near = await bed.watch('near&subtree=false');
+  bed.engine.holdApply(true, 'eu');
+  await bed.move('far', 'default');
+  await bed.put('near', 'second');
+  await until(async () => {
+    bed.clock.laterMs += 1_000;
+    await bed.put('other', String(bed.clock.laterMs));
+    return near.named('bookmark').at(-1)?.data['stale'];
+  });
+  bed.engine.holdApply(false, 'eu');
+  await expect.poll(() => valuesOf(near)).toEqual(['second']);
+});
+
+test('an instance gets its candidate while the group of another instance has no leader', async () => {
+  const bed = await prepared({ runsJobs: true });
+  const [leader = ''] = await bed.apis.listen();
+  const { changeRequests } = createClient({ endpoints: [leader], key: bed.apis.adminKey });
+  const instance = (namespace: string): StreamClient =>
+    bed.open(`watch?namespace=${namespace}&subtree=false&values=true`, { 'x-confman-instance': `${namespace}-`.padEnd(22, '0') });
+  const [near, far] = [instance('near'), instance('far')];
+  await until(() => [near, far].every((client) => client.named('bookmark').length >= 2));
+  bed.leaderless.add('eu');
+  onTestFinished(() => bed.leaderless.clear());
+  await bed.put('far', 'second');
+  await until(() => valuesOf(far).length > 0);
+  const { data } = await changeRequests.create('near', { title: 'Change', operations: [{ op: 'put', key: 'k', value: 'candidate' }] });
+  await changeRequests.publish(data, { iteration: 1, rollout: { bake: 'manual' } });
+  await until(() => near.named('rollout').at(-1)?.data['id']);
+});
