@@ -171,6 +171,14 @@ describe('read replicas', () => {
     ['eu1', false, {}, { kind: 'propose', changes: [{ type: 'add-learner', id: 'eu1@1' }] }],
     ['eu1', false, { silent: ['eu1'] }, { code: 'quorum-at-risk' }],
     ['eu1', false, { voters: ['n1', 'n2', 'n3', 'n4', 'n5'] }, { code: 'too-many-voters' }],
+    ['eu1', false, { learners: [eu1, member('n4')] }, { kind: 'propose' }],
+    ['eu1', false, { learners: [eu1, member('n4'), member('n5', { replaces: 'n2@1' })] }, { kind: 'propose' }],
+    [
+      'eu1',
+      false,
+      { learners: [eu1, member('eu2'), member('n4', { claim: null })] },
+      { code: 'too-many-voters', detail: expect.stringContaining('eu2, n4') as unknown },
+    ],
     ['n2', true, { learners: [member('n4', { replaces: 'n2@1' })] }, { code: 'member-change-pending' }],
     ['n9', true, {}, { code: 'member-not-found' }],
   ])('%s to readReplica=%s with %j', (name, readReplica, scene, plan) => {

@@ -166,6 +166,13 @@ function withoutVote(view: MembershipView, { id, name }: MemberInfo, plan: Membe
   return quorumFault(view, rest, view.answers) ?? (id === self ? handOver(view, rest) : plan);
 }
 
+/** Learners whose promotion will add a voter. One that replaces a voter takes over its seat. */
+function awaitingSeats({ conf, members }: MembershipView): readonly PeerId[] {
+  return members
+    .filter(({ id, readReplica, replaces = '' }) => conf.learners.includes(id) && readReplica !== true && !conf.voters.includes(replaces))
+    .map(({ id }) => id);
+}
+
 /** Makes a member a read replica, or a read replica an ordinary learner, which `planPromotion` takes up. */
 export function planRole(view: MembershipView, name: string, readReplica: boolean, votersMax: number): MembershipPlan {
   const { conf, members } = view;
@@ -177,8 +184,11 @@ export function planRole(view: MembershipView, name: string, readReplica: boolea
     return refused('member-change-pending', `${name} takes part in a replacement: wait until that is complete`);
   const changes = [{ type: 'add-learner', id }] as const;
   if (readReplica) return withoutVote(view, member, propose(changes, { ...member, readReplica }));
-  if (conf.voters.length >= votersMax)
-    return refused('too-many-voters', `there are ${conf.voters.length} voters: demote or remove one first, or raise max-voters`);
+  const waiting = awaitingSeats(view);
+  if (conf.voters.length + waiting.length >= votersMax) {
+    const more = waiting.length === 0 ? '' : `, and ${names(view, waiting)} will vote once caught up`;
+    return refused('too-many-voters', `there are ${conf.voters.length} voters${more}: demote or remove one first, or raise max-voters`);
+  }
   if (!view.answers(id)) return refused('quorum-at-risk', `${name} cannot be reached, so its vote would count against the quorum`);
   return quorumFault(view, [...conf.voters, id], view.answers) ?? propose(changes, { id, ...rest });
 }
