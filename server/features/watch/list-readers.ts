@@ -37,10 +37,12 @@ export async function listReaders(services: Services, readers: Readers, call: Ca
   const { namespace, key } = input;
   if (namespace === null) requireRight(call.principal, 'read');
   else checkNames(call, namespace, key);
-  const others = call.relayed ? [] : services.engine.members().filter(({ node }) => node !== services.engine.nodeId);
+  // A caller's request that is relayed always has a maximum wait, and `ask` sends none. That also holds for nodes of earlier releases.
+  const isPart = call.relayed && call.consistency.maxWaitMs === null;
+  const others = isPart ? [] : services.engine.members().filter(({ node }) => node !== services.engine.nodeId);
   const [restarts, entry, ...answers] = await Promise.all([
-    namespace === null || call.relayed ? null : input.restarts?.(namespace),
-    namespace === null || key === null || call.relayed ? null : getEntry(services, withRestricted(call, 'omit'), { namespace, key }),
+    namespace === null || isPart ? null : input.restarts?.(namespace),
+    namespace === null || key === null || isPart ? null : getEntry(services, withRestricted(call, 'omit'), { namespace, key }),
     ...others.map(async ({ node }) => ({ node, list: await ask(services, call, node, { namespace, key }) })),
   ]);
   const here = namespace === null ? [] : readers.of(namespace, key);
@@ -49,7 +51,7 @@ export async function listReaders(services: Services, readers: Readers, call: Ca
   const version = current?.version ?? null;
   const all = mergeReaders([...here, ...there]);
   const affected = all.filter(({ unaffected }) => !unaffected);
-  const latest = current ?? (namespace === null || call.relayed ? null : await latestChange(services, call, namespace));
+  const latest = current ?? (namespace === null || isPart ? null : await latestChange(services, call, namespace));
   // Of several conditions under one name, the first counts.
   const conditions = new Map(restarts?.instances.toReversed().map(({ name, condition, failure }) => [name, { condition, failure }]));
   const compared = latest === null ? all.map(toRelayedRow) : await compare(services, call, latest, affected);
@@ -64,8 +66,8 @@ export async function listReaders(services: Services, readers: Readers, call: Ca
     entryRevision: entry?.data.revision ?? null,
     stalled: rows.filter(({ stalled }) => stalled).length,
     counts: { has: count('has'), told: count('told'), behind: count('behind') },
-    // A relayed answer is only a part of the whole list, which the asking node cuts to its limit.
-    readers: rows.toSorted((a, b) => order(a) - order(b) || (a.name < b.name ? -1 : 1)).slice(0, call.relayed ? rows.length : ROWS_MAX),
+    // The node that collects the parts cuts the whole list to its limit.
+    readers: rows.toSorted((a, b) => order(a) - order(b) || (a.name < b.name ? -1 : 1)).slice(0, isPart ? rows.length : ROWS_MAX),
     missing: answers.filter(({ list }) => list === null).map(({ node }) => node),
     revision: [readers.revision, ...answers.map(({ list }) => list?.revision ?? '')].join(),
   };

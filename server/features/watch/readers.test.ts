@@ -68,6 +68,17 @@ test('every node says who has an entry as it is now, who was told, and who is be
   }, PATIENCE);
 });
 
+test('a request that another node has relayed or forwarded gets the readers of all nodes', async () => {
+  const { data } = await client(0).config.put('shop', 'k', { value: '1' });
+  for (const node of [0, 1, 2]) await client(node, `at-${node}`).readers.report('shop', data.version);
+  apis.cluster.engine('n3').holdApply(true);
+  const { meta } = await client(0).config.put('shop', 'other', { value: '1' });
+  for (const options of [{ node: 'n2' }, { minVersion: meta.token ?? '', onTimeout: 'forward', maxWaitMs: 0 }] as const) {
+    const list = (await client(2).readers.list('shop', { key: 'k', ...options })).data;
+    expect(list).toMatchObject({ counts: { has: 3 }, missing: [], version: data.version });
+  }
+});
+
 test('lists who runs which revision since when, flags who stopped confirming, and omits unaffected readers', async () => {
   const put = async (key: string): Promise<string> => (await client(0).config.put('shop', key, { value: 'x' })).data.version;
   const list = async (): Promise<ReaderList> => (await client(2).readers.list('shop', { key: 'k' })).data;
