@@ -68,6 +68,16 @@ test('streams of other groups stay open, start and resume on a node that is cut 
   expect(valuesOf(await bed.watch('far', lastId(far)))).toEqual(['missed']);
 });
 
+test.each([1, 2, 3, 4])('a stream starts although another group fails after %i requests to it', async (count) => {
+  const bed = await prepared();
+  const has = vi.spyOn(bed.unreachable, 'has');
+  has.mockImplementation(() => has.mock.calls.length > count);
+  const near = await bed.watch('near');
+  await bed.put('near', 'second');
+  await until(() => near.hasEnded || valuesOf(near).length > 0);
+  expect(valuesOf(near)).toEqual(['second']);
+});
+
 test.each([true, false])('a stream ends when its namespace moves to an unreachable group (down from the start: %s)', async (isEarly) => {
   const bed = await prepared();
   if (isEarly) bed.unreachable.add('eu');

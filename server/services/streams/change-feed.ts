@@ -36,7 +36,7 @@ export interface FeedRound {
   /** Gets `GroupFacts.replica` of each page that another node has read. */
   onRemote?(group: string, replica: string, applied: LogPosition): void;
   /** Gets the error of a group's read, after which the round continues with the next group. By default it is thrown. */
-  onFailure?(group: string, error: unknown): void;
+  readonly onFailure?: ((group: string, error: unknown) => void) | undefined;
 }
 
 /** Next item of a feed. */
@@ -133,9 +133,9 @@ export class ChangeFeed {
   }
 
   /** Decides where the feed starts. False while the registry here is behind. */
-  async begin(): Promise<boolean> {
+  async begin(onFailure?: FeedRound['onFailure']): Promise<boolean> {
     if (this.#hasBegun) return true;
-    const start = await this.#moved.begin();
+    const start = await this.#moved.begin(onFailure);
     if (start !== null) this.#position = this.#startingAt(start);
     this.#hasBegun = start !== null;
     return this.#hasBegun;
@@ -148,7 +148,7 @@ export class ChangeFeed {
     this.behind = false;
     this.#waits = false;
     this.#advanced = false;
-    if (!(await this.begin())) return;
+    if (!(await this.begin(round.onFailure))) return;
     const { ending } = this.#position;
     let hasTurn = false;
     for (const group of [...ending, ...this.#services.map.groups]) {

@@ -149,7 +149,7 @@ export class Dispatcher {
   async #start(): Promise<void> {
     const now = await this.unreadable.start();
     const feed = new ChangeFeed(this.#routing, NODE_CALL, startPositions(this.#routing, [], now), allGroupsBut(this.unreadable));
-    await feed.begin();
+    await feed.begin((group, error) => this.unreadable.add(group, error));
     this.#feed = feed;
     this.#rulesEpoch = this.#routing.rules.epoch();
     void this.#run(feed, this.#restartAt(feed.position));
@@ -230,7 +230,10 @@ export class Dispatcher {
       target,
       isUnknown: (group) => unknown.has(group),
       onRemote: (...polled) => this.bookmarks.polled(...polled),
-      onFailure: (group, error) => this.unreadable.add(group, error),
+      onFailure: (group, error) => {
+        this.unreadable.add(group, error);
+        if (!feed.hasBegun) unknown.add(group);
+      },
     };
     const items: Dispatched[] = [];
     let hasGap = false;

@@ -35,17 +35,24 @@ export class MovedChanges {
   /**
    * Decides where the stream starts in each group, so that no group starts behind a move whose earlier changes are still to be sent.
    *
+   * @param onFailure gets the error of a group that cannot be read, which then has no start. By default it is thrown
    * @returns null while the registry here does not know every move that the groups have made by then
    */
-  async begin(): Promise<ReadonlyMap<string, LogPosition> | null> {
+  async begin(onFailure?: (group: string, error: unknown) => void): Promise<ReadonlyMap<string, LogPosition> | null> {
     const { engine, map, reads, remote } = this.#services;
     for (const group of map.groups) {
       const start = this.#start.get(group)?.index ?? 0;
-      if (map.epoch === 0 || start === 0 || !this.#groups.needs(group)) continue;
-      const query = { type: 'move', move: '' } as const;
-      const { ownershipIndex = 0 } = remote.isHere(group) ? engine.read(group, query) : await reads.ofGroup(group, query, this.#call);
-      const from = await this.unexplainedFrom(group, ownershipIndex);
-      if (from !== null && from <= start) return null;
+      if (map.epoch === 0 || start === 0) continue;
+      try {
+        const query = { type: 'move', move: '' } as const;
+        const { ownershipIndex = 0 } = remote.isHere(group) ? engine.read(group, query) : await reads.ofGroup(group, query, this.#call);
+        const from = await this.unexplainedFrom(group, ownershipIndex);
+        if (from !== null && from <= start) return null;
+      } catch (error) {
+        if (onFailure === undefined) throw error;
+        onFailure(group, error);
+        this.#start = new Map([...this.#start].filter(([one]) => one !== group));
+      }
     }
     while (this.#startEarlier());
     return this.#start;

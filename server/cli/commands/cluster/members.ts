@@ -103,7 +103,7 @@ async function add(run: Run, connection: Connection, body: AddMemberRequest): Pr
       '',
       `  ${joinCommand(body, endpoints[0] ?? '', COMMAND, status.cluster.peerTls, needsKeyFile(status))}`,
       '',
-      `${data.role === 'learner' ? 'It becomes a voter by itself' : 'It never votes'}. To see how far it is: ${COMMAND} members`,
+      `${data.role === 'learner' ? 'It becomes a voter by itself, unless the cluster has max-voters already' : 'It never votes'}. To see how far it is: ${COMMAND} members`,
       '',
     ].join('\n');
   });
