@@ -212,5 +212,5 @@ test('an instance gets its candidate while the group of another instance has no 
   await until(() => valuesOf(far).length > 0);
   const { data } = await changeRequests.create('near', { title: 'Change', operations: [{ op: 'put', key: 'k', value: 'candidate' }] });
   await changeRequests.publish(data, { iteration: 1, rollout: { bake: 'manual' } });
-  await until(() => near.named('rollout').at(-1)?.data['id']);
+  await expect.poll(() => near.named('rollout').at(-1)?.data['changes']).toMatchObject([{ value: 'candidate' }]);
 });

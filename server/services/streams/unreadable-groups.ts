@@ -110,19 +110,18 @@ export class UnreadableGroups {
   }
 
   async #probe(group: string, outage: Outage): Promise<void> {
-    outage.probing ??= this.#read(group)
-      .then(
-        (read) => {
-          outage.read = read;
-          this.#onReturn();
-        },
-        (error: unknown) => void (outage.error = errorOf(error)),
-      )
-      .finally(() => {
-        outage.probing = null;
-        outage.nextProbeMs = this.#routing.waits.nowMs() + PROBE_EVERY_MS;
-      });
-    await outage.probing;
+    await (outage.probing ??= this.#attempt(group, outage));
+  }
+
+  async #attempt(group: string, outage: Outage): Promise<void> {
+    try {
+      outage.read = await this.#read(group);
+      this.#onReturn();
+    } catch (error) {
+      outage.error = errorOf(error);
+    }
+    outage.probing = null;
+    outage.nextProbeMs = this.#routing.waits.nowMs() + PROBE_EVERY_MS;
   }
 
   async #read(group: string): Promise<ReadResult<unknown>> {
