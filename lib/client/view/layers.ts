@@ -225,14 +225,21 @@ export class Layers {
     const isShown = (key: string): boolean =>
       this.#barrier?.deleted.has(key) === true ||
       [this.#shown, this.published()].every((one) => one?.entries.get(key)?.namespace === layer.namespace);
-    const deleted = this.#sources.length === 0 ? [] : changes.filter(({ key, entry }) => entry === null && isShown(key));
-    if (deleted.length > 0 && !this.#own.state.head.deleted)
-      this.#hold(
-        deleted.map(({ key }) => key),
-        layer,
-      );
+    const deleted = [
+      ...changes.filter(({ key, entry }) => entry === null && isShown(key)).map(({ key }) => key),
+      ...this.#uncovered(layer),
+    ];
+    if (deleted.length > 0 && this.#sources.length > 0 && !this.#own.state.head.deleted) this.#hold(deleted, layer);
     if (this.#barrier === null) this.#show();
     else if (this.#barrier.error !== null) this.#withdraw();
+  }
+
+  /** The omitted keys that a layer has newly deleted. That is no change of its entries, but may uncover an outdated value below. */
+  #uncovered({ namespace, state }: Layer): readonly string[] {
+    const { omitted = [] } = this.#shown?.layers?.find((one) => one.namespace === namespace) ?? {};
+    if (omitted === state.head.omitted) return [];
+    const isGone = (key: string): boolean => state.head.omitted?.has(key) !== true && !state.entries.has(key);
+    return [...omitted].filter((key) => isGone(key) && this.#barrier?.deleted.has(key) !== true);
   }
 
   /** Shows nothing new until all layers have caught up. Even `by` may lag, and have the key again. */
