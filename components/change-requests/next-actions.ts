@@ -42,7 +42,7 @@ export function lacksApprovers({ requirements }: ChangeRequest, fewer = 0): bool
 function waysToPublish({ request, preview }: Situation): Partial<Record<RequestAction, boolean>> {
   const { allowed, approved, whenApproved, part } = request;
   const { required = false, instances = 0 } = preview ?? {};
-  const isNext = (part?.waitsFor ?? null) === null;
+  const isNext = (part?.waitsFor ?? null) === null && request.waitsFor === undefined;
   if (!allowed.includes('publish') || isBlocked(request)) return {};
   return {
     rollOut: whenApproved === null && (required || instances > 0),

@@ -96,9 +96,14 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
       if (!kindsOf(all).every((kind) => shown.has(kind))) return toast({ title: 'Not saved yet: check the new findings first' });
       const lagging = new Set<string>();
       // A rule that moves between paths is added before it is removed.
-      for (const { edited: one } of all.toSorted((a, b) => (a.change?.weaker.length ?? 0) - (b.change?.weaker.length ?? 0))) {
-        for (const group of (await policies.put(one.path, one.policy, { ...conditionOf(one), confirm: shown.size > 0, emergency })).data
-          .pending)
+      for (const { edited: one, change } of all.toSorted((a, b) => (a.change?.weaker.length ?? 0) - (b.change?.weaker.length ?? 0))) {
+        for (const group of (
+          await policies.put(one.path, one.policy, {
+            ...conditionOf(one),
+            confirm: change?.links?.protected === true ? one.path : shown.size > 0,
+            emergency,
+          })
+        ).data.pending)
           lagging.add(group);
         await reload();
         discard(one.path);

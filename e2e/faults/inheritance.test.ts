@@ -175,14 +175,14 @@ for (const { title, isInstalled, startStore } of [RAFT, POSTGRES])
       await config.put(SOURCE, 'v', { value: 'better' });
     });
 
-    test('get, ls and the agent resolve; export, promote, plan and the Consul port of a node mean own entries', async () => {
+    test('get, ls and the agent resolve; export and the Consul port of a node mean own entries; plan shows both', async () => {
       expect([await ok('get', CART, 'v'), await cli('get', CART, 'v', '--own')]).toEqual(['better', expect.stringMatching(/^refused/)]);
       expect(await ok('ls', CART, '--values')).toMatch(/FROM[^]*\nport [^\n]*80\nv [^\n]*shared\/prod +better\n$/);
       expect(await ok('ls', OWN)).toContain('overrides shared/prod');
       expect(await ok('export', CART)).not.toContain('better');
       await ok('put', 'cart/dev', 'port', '8080');
       await ok('promote', CART, 'cart/dev', 'port', '--yes');
-      expect(await cli('promote', CART, 'cart/dev', 'v', '--yes')).toMatch(/^refused/);
+      expect(await ok('promote', CART, 'cart/dev', '--yes')).toContain('promoted only when named; skipped: v');
       expect((await fetch(`${node().url}/v1/kv/${CART}/v`, { headers: { 'x-consul-token': viewerKey } })).status).toBe(404);
 
       const agent = await startAgent(bed.cwd, envOf(viewerKey, 1), ['-n', OWN]);
@@ -195,7 +195,7 @@ for (const { title, isInstalled, startStore } of [RAFT, POSTGRES])
       );
       expect(texts).toEqual([expect.stringContaining('"overrides":["shared/prod"]'), texts[0]]);
       writeFileSync(join(bed.cwd, 'own.json'), '{"port":"81"}');
-      expect(await ok('apply', 'own.json', '-n', OWN, '--prune', '--yes')).toContain('v then inherits from shared/prod: "better"');
+      expect(await ok('apply', 'own.json', '-n', OWN, '--prune', '--yes')).toContain('~ v (text, own -> shared/prod): "80" -> "better"');
       expect(await (await fetch(`${agent.url}/v1/kv/${OWN}/v?raw&consistent`)).text()).toBe('better');
       writeFileSync(join(bed.cwd, 'shared.json'), '{"v":"planned"}');
       expect(await ok('plan', 'shared.json', '-n', SOURCE)).toMatch(/Reaches 3 inheriting namespaces[^]*own\/prod: 1 instance/);
@@ -211,7 +211,7 @@ for (const { title, isInstalled, startStore } of [RAFT, POSTGRES])
         return cli('plan', 'needy.json', '-n', 'needy/prod', '--prune', '--read-only');
       };
       expect(await plan({ name: 'own', v: 'own' })).toMatch(/^refused[^]*requires port[^]*required-key/);
-      expect(await plan({ name: 'own', port: 'own' })).toMatch(/^(?!refused)[^]*v then inherits/);
+      expect(await plan({ name: 'own', port: 'own' })).toMatch(/^(?!refused)[^]*v \(text, own -> shared\/prod\)/);
     });
 
     test('a candidate of the source is accepted by a program that still uses older values of other keys', async () => {
@@ -257,7 +257,7 @@ for (const { title, isInstalled, startStore } of [RAFT, POSTGRES])
       await policies.put('shop', { inherits: ['shared'] });
       const viewer = { url: node().url, key: (await keys.create({ name: 'shop', role: 'viewer', scope: ['shop'] })).data.secret ?? '' };
       expect([await routesWith(viewer, 'now-marker'), await routesWith(viewer, 'past-marker')]).toEqual([
-        ['getResolved', 'listInherited'],
+        ['compareNamespaces', 'getResolved', 'listInherited'],
         [],
       ]);
       await policies.delete('shop');

@@ -11,7 +11,14 @@ export interface Compared extends Withheld {
   readonly updatedAt: string;
   readonly updatedBy: string;
   readonly description?: string | undefined;
+  /** The source, if the value is inherited. Version and revision are then those of its entry. */
+  readonly origin?: string | undefined;
+  /** Whether that source masks the value. */
+  readonly secret?: boolean | undefined;
 }
+
+/** An own entry, or a resolved one. */
+export type ComparedEntry = Entry & Pick<Compared, 'origin' | 'secret'>;
 
 /**
  * Result of comparing a key. `only-left`, `only-right`: the other side has no such key. `type`: the values are equal and their types
@@ -31,9 +38,9 @@ export interface ComparedKey {
 /** Length from which equal values are unlikely to be a coincidence. */
 const TELLING_CHARS = 12;
 
-function comparedOf(entry: Entry): Compared {
-  const { value = '', type, version, revision, updatedAt, updatedBy, description } = entry;
-  return { value, type, version, revision, updatedAt, updatedBy, description, ...withheldOf(entry) };
+function comparedOf(entry: ComparedEntry): Compared {
+  const { value = '', type, version, revision, updatedAt, updatedBy, description, origin, secret } = entry;
+  return { value, type, version, revision, updatedAt, updatedBy, description, origin, secret, ...withheldOf(entry) };
 }
 
 function stateOf(left: Compared | null, right: Compared | null): ComparedState {
@@ -56,10 +63,10 @@ function byTellingValue(keys: readonly ComparedKey[], state: ComparedState): Rea
 }
 
 /** Compares every key of both namespaces, in the order of the keys. The entries must have their values. */
-export function compareEntries(left: readonly Entry[], right: readonly Entry[]): readonly ComparedKey[] {
+export function compareEntries(left: readonly ComparedEntry[], right: readonly ComparedEntry[]): readonly ComparedKey[] {
   const others = new Map(right.map((entry) => [entry.key, entry]));
   const keys: ComparedKey[] = [];
-  const add = (key: string, one: Entry | undefined, other: Entry | undefined): void => {
+  const add = (key: string, one: ComparedEntry | undefined, other: ComparedEntry | undefined): void => {
     const [a, b] = [one === undefined ? null : comparedOf(one), other === undefined ? null : comparedOf(other)];
     keys.push({ key, state: stateOf(a, b), left: a, right: b, renamed: null });
   };

@@ -32,6 +32,8 @@ export interface PlanOptions {
   readonly retypeKeys?: readonly string[] | undefined;
 }
 
+export type Typed = Pick<Entry, 'type' | 'value'>;
+
 const NULL = /^(?:|~|null|Null|NULL)\n?$/;
 /** Matches what YAML does not read as text in a single line. */
 const YAML_SYNTAX = /^(?:[-?:] |[#'"&*!|>[{])|\s#|: /;
@@ -54,9 +56,19 @@ export async function planImport(
   return rows;
 }
 
-/** Plans one key. An existing entry keeps its type unless the source states one, and the value must be valid for that type. */
-export async function planEntry(entry: ParsedEntry, now: Entry | null, options: PlanOptions): Promise<ImportRow> {
-  const type = typeOf(entry, now, options);
+/**
+ * Plans one key. An existing entry keeps its type unless the source states one, and the value must be valid for that type.
+ *
+ * @param replaced what a new entry takes its type from, such as the inherited one that it overrides
+ */
+export async function planEntry(
+  entry: ParsedEntry,
+  now: Entry | null,
+  options: PlanOptions,
+  replaced: Typed | null = null,
+): Promise<ImportRow> {
+  const known = now ?? replaced;
+  const type = typeOf(entry, known, options);
   const value = valueOf(entry, type);
   const description = entry.description === (now?.description ?? '') ? undefined : entry.description;
   const wanted = { ...entry, type, value, description, note: noteOf(entry, type) ?? entry.note };
@@ -67,12 +79,12 @@ export async function planEntry(entry: ParsedEntry, now: Entry | null, options: 
   if (fault === null) return { ...row, kind: now === null ? 'added' : 'changed' };
   const conflict = conflictLine(value);
   if (conflict !== null) return { ...row, kind: 'refused', reason: CONFLICT, valueLine: conflict };
-  const remedy = now?.type === type && entry.explicitType !== true && type !== entry.type ? `; ${retypeAdvice(entry)}` : '';
-  const invalid = now?.type === type ? `not valid for the entry's type, ${type}` : `not valid ${type}`;
+  const remedy = known?.type === type && entry.explicitType !== true && type !== entry.type ? `; ${retypeAdvice(entry)}` : '';
+  const invalid = known?.type === type ? `not valid for the entry's type, ${type}` : `not valid ${type}`;
   return { ...row, kind: 'refused', reason: `${invalid}: line ${fault.line}: ${fault.detail}${remedy}`, valueLine: fault.line };
 }
 
-function typeOf(entry: ParsedEntry, now: Entry | null, { inferTypes, retype, retypeKeys }: PlanOptions): EntryType {
+function typeOf(entry: ParsedEntry, now: Typed | null, { inferTypes, retype, retypeKeys }: PlanOptions): EntryType {
   const { key, type, explicitType, value } = entry;
   if (explicitType === true) return type;
   if (now !== null && retype !== true && retypeKeys?.includes(key) !== true && !replacesNull(entry, now)) return now.type;
@@ -80,7 +92,7 @@ function typeOf(entry: ParsedEntry, now: Entry | null, { inferTypes, retype, ret
 }
 
 /** Whether a document gives a value to an entry that holds null, whose type only tells the format that it came from. */
-function replacesNull({ line, value, isNull }: ParsedEntry, now: Entry): boolean {
+function replacesNull({ line, value, isNull }: ParsedEntry, now: Typed): boolean {
   const holdsNull = (now.type === 'json' || now.type === 'yaml') && typeof now.value === 'string' && NULL.test(now.value);
   return holdsNull && line !== undefined && isNull !== true && value !== now.value;
 }

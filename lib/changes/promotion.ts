@@ -23,7 +23,8 @@ export function comparedRows(
   const entries = keys.flatMap((compared) => [compared.left, compared.right].map((side) => ({ key: compared.key, value: side?.value })));
   const masks = [left, right].map((policy) => masksAmong(policy, entries));
   return keys.map((compared) => {
-    const secrecies = masks.map((one) => secrecyOf(one, compared.key, compared.left?.value, compared.right?.value));
+    const isMasked = compared.left?.secret === true || compared.right?.secret === true;
+    const secrecies = masks.map((one) => (isMasked ? 'whole' : secrecyOf(one, compared.key, compared.left?.value, compared.right?.value)));
     return {
       ...compared,
       own: differsInValueOnly(compared) && (isOwnKey(left, compared.key) || isOwnKey(right, compared.key)),
@@ -44,26 +45,31 @@ export function isDifference({ state, own }: ComparedRow): boolean {
 }
 
 /** Returns why a promotion skips a row unless the user selects its key; null if it includes the row. */
-export function skipReason({ state, own, secret }: ComparedRow): 'same' | 'deletion' | 'own' | 'secret' | null {
+export function skipReason({ state, own, secret, left, right }: ComparedRow): 'same' | 'deletion' | 'own' | 'inherited' | 'secret' | null {
   if (state === 'same') return 'same';
   if (state === 'only-right') return 'deletion';
   if (own) return 'own';
+  // The environments have sources of their own, whose values are not meant to be copied or overridden.
+  if (left?.origin !== undefined || right?.origin !== undefined) return 'inherited';
   // A restricted value is a secret even if the policy was read before it said so.
   return secret || state === 'unknown' ? 'secret' : null;
 }
 
+/** Whether an edit of the right side can remove a difference. A key that it only inherits cannot be deleted there. */
+export function isPromotable({ state, right }: ComparedKey): boolean {
+  return state !== 'same' && !(state === 'only-right' && right?.origin !== undefined);
+}
+
 /** Returns the edits that make the right side, `namespace`, equal to the left one in these rows. A key there keeps its own description. */
 export function promotionEdits(namespace: string, rows: readonly ComparedRow[]): readonly Edit[] {
-  return rows
-    .filter(({ state }) => state !== 'same')
-    .map(({ key, left, right, secret, byFields }) => ({
-      namespace,
-      key,
-      before: right,
-      after: left,
-      description: (right?.description ?? '') === '' ? left?.description : undefined,
-      secret: secret && !byFields,
-    }));
+  return rows.filter(isPromotable).map(({ key, left, right, secret, byFields }) => ({
+    namespace,
+    key,
+    before: right?.origin === undefined ? right : null,
+    after: left,
+    description: (right?.description ?? '') === '' ? left?.description : undefined,
+    secret: secret && !byFields,
+  }));
 }
 
 /** Counts the differences of each kind. Environment-specific keys are counted separately. */

@@ -2,7 +2,7 @@
 import type { ConfmanClient } from '../client/create-client.ts';
 import { isConfmanError } from '../client/errors.ts';
 import type { ConfirmedWriteOptions, WriteOptions } from '../client/types.ts';
-import { TITLE_CHARS_MAX } from '../contract/change-requests.ts';
+import { type Dependency, TITLE_CHARS_MAX, dependencyLine } from '../contract/change-requests.ts';
 import type { NewChangeRequest, RequestPublication, RequestReceipt } from '../contract/schemas/change-requests.ts';
 import type { BatchOperation } from '../contract/schemas/entries.ts';
 
@@ -11,6 +11,8 @@ export interface RequestProposal extends Pick<NewChangeRequest, 'draft' | 'origi
   readonly operations: readonly BatchOperation[];
   /** Its first line is the title. Without a message, the title describes the operations. */
   readonly message?: string | undefined;
+  /** Requests in other namespaces that have to be published first. */
+  readonly dependsOn?: readonly Dependency[] | undefined;
   /** An open request with these operations, which is used instead of a new one. */
   readonly existing?: RequestReceipt | undefined;
   /** How to publish the request; by default it only stays open. A draft is never published. */
@@ -80,13 +82,14 @@ function refusesPart(error: unknown): boolean {
 }
 
 /** A message that does not fit in the title becomes the description. */
-function textsOf({ message, operations, part }: RequestProposal): Pick<NewChangeRequest, 'title' | 'description'> {
+function textsOf({ message, operations, part, dependsOn = [] }: RequestProposal): Pick<NewChangeRequest, 'title' | 'description'> {
   const whole = message || defaultTitle(operations);
   const label = part === undefined ? '' : ` (part ${part.index} of ${part.count})`;
   const title = Array.from(whole.split(/\r?\n/)[0] ?? '')
     .slice(0, TITLE_CHARS_MAX - label.length)
     .join('');
-  return { title: title + label, ...(title === whole ? {} : { description: whole }) };
+  const description = [title === whole ? '' : whole, dependsOn.map(dependencyLine).join('\n')].filter((text) => text !== '').join('\n\n');
+  return { title: title + label, ...(description === '' ? {} : { description }) };
 }
 
 function defaultTitle([first, ...others]: readonly BatchOperation[]): string {

@@ -106,6 +106,10 @@ export function bindingPolicies(namespace: string, policyOf: PolicyOf, key?: str
   });
 }
 
+export function isProtectedKey(namespace: string, policyOf: PolicyOf, key: string): boolean {
+  return bindingPolicies(namespace, policyOf, key).some(({ value }) => value.protected === true);
+}
+
 /** Returns the policies that bind any of the keys, each once and the nearest first. Without keys, those of the whole namespace. */
 export function policiesOfKeys(namespace: string, policyOf: PolicyOf, keys: readonly string[] = []): readonly InForce<PolicyContent>[] {
   if (keys.length === 0) return bindingPolicies(namespace, policyOf);

@@ -23,6 +23,11 @@ export function requiredText(path: string, namespace: string, key: string): stri
   return `the policy of ${path || 'the cluster'} requires ${key} in ${namespace}: to delete it, first remove it from the policy's required keys`;
 }
 
+/** Explains why a deletion in a source is refused. */
+export function requiredInConsumerText(consumer: string, source: string, key: string): string {
+  return `${consumer} inherits from ${source}, and its policy requires ${key}: to delete it here, first remove it from those required keys`;
+}
+
 /** Returns the key that a name of the policy at `path` has in a namespace. The namespace `shop/db` holds `db/host` as `host`. */
 function keyOf(name: string, path: string, namespace: string): string {
   const prefix = keyPrefixBelow(path, namespace) ?? '';

@@ -114,7 +114,7 @@ describe('other commands on entries', () => {
     expect(stdout).not.toContain('tok-');
     expect((await confman(['diff-env', 'staging', 'prod', '--bring'])).stderr).toContain('--yes');
     expect((await confman(['diff-env', 'staging', 'prod', 'pool', 'new', '--bring', '--yes'])).stdout).toContain(
-      'prod: 2 keys as in staging',
+      'prod: 2 keys promoted from staging',
     );
     expect(api.entries('prod').map(({ key, value }) => [key, value])).toEqual(
       expect.arrayContaining([

@@ -4,14 +4,8 @@ import { isConfmanError } from '../../lib/client/errors.ts';
 import type { InheritedOptions } from '../../lib/client/resources/inheritance.ts';
 import type { AnswerMeta, ReadOptions } from '../../lib/client/types.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
-import { withSourceSecrecy } from '../../lib/contract/secrets.ts';
-import { type PolicyOf, policyInForce } from '../../lib/contract/policy.ts';
-import { overrideTexts, reachText } from '../../lib/contract/reach-text.ts';
-import { countOf } from '../../lib/kernel/count-of.ts';
 import type { InheritedEntry, InheritedList } from '../../lib/contract/schemas/entries.ts';
-import { truncateList } from '../../lib/kernel/truncate.ts';
-
-const LISTED_MAX = 50;
+import type { Connection } from './connect.ts';
 
 /** The entries that a namespace inherits. Nodes of earlier releases and agents lack the route, and have none. */
 async function inheritedEntries(client: ConfmanClient, namespace: string, options: InheritedOptions): Promise<InheritedList['items']> {
@@ -61,39 +55,34 @@ async function ownEntry(client: ConfmanClient, namespace: string, key: string, r
   }
 }
 
-/** The inherited keys of those namespaces that have sources. */
-export async function inheritedKeys(
-  client: ConfmanClient,
-  policyOf: PolicyOf,
-  namespaces: Iterable<string>,
-  read: ReadOptions,
-): Promise<ReadonlyMap<string, readonly string[]>> {
-  const found = new Map<string, readonly string[]>();
-  for (const namespace of [...namespaces].filter((one) => policyOf(one)?.inherits !== undefined))
-    found.set(
-      namespace,
-      (await inheritedEntries(client, namespace, { ...read, values: false })).map(({ key }) => key),
-    );
-  return found;
+/** Whether the node is later than version 0.4.0, which has shared values but not this. */
+export async function listsLayers(client: ConfmanClient, namespace: string, read: ReadOptions): Promise<boolean> {
+  try {
+    return (await client.inheritance.list(namespace, { ...read, key: '_', values: false, layers: true })).data.sources !== undefined;
+  } catch (error) {
+    if (isConfmanError(error, 'invalid-parameter')) return false;
+    throw error;
+  }
 }
 
-/** Describes what changes mean for inherited values: whom they reach in a source, and what they override or uncover in a consumer. */
-export async function reachLines(
+/** The entry that a key resolves to, own or inherited; undefined if there is none. */
+export async function resolvedEntry(
   client: ConfmanClient,
-  policyOf: PolicyOf,
-  { namespace, changes }: { readonly namespace: string; readonly changes: readonly { readonly op: string; readonly key: string }[] },
+  namespace: string,
+  key: string,
   read: ReadOptions,
-): Promise<readonly string[]> {
-  if (policyOf(namespace)?.inherits !== undefined) {
-    const offered = withSourceSecrecy(await inheritedEntries(client, namespace, { ...read, restricted: 'omit' }));
-    return overrideTexts(policyInForce(namespace, policyOf), offered, new Map(changes.map(({ key, op }) => [key, op === 'delete'])));
-  }
-  if (policyOf(namespace)?.sharedWith === undefined) return [];
-  const { data } = await client.inheritance.reach(namespace, { ...read, keys: changes.map(({ key }) => key) });
-  const text = reachText(data);
-  const lines = data.consumers.map(({ namespace: consumer, instances, overrides, reached }) => {
-    const own = overrides.length === 0 ? [] : [`overrides ${truncateList(overrides, 5).join(', ')}`];
-    return `${consumer}: ${[...(reached ? [countOf(instances, 'instance')] : []), ...own].join('; ')}`;
-  });
-  return text === null ? [] : [text, ...truncateList(lines, LISTED_MAX)];
+): Promise<InheritedEntry | undefined> {
+  return (await readLayers(client, namespace, { ...read, key })).entries.at(-1);
+}
+
+/** The sources that have some keys, for the message after a write. That has succeeded, so this never fails. */
+export async function inheritedOrigins(
+  { client, read, output }: Connection,
+  namespace: string,
+  keys: readonly string[],
+): Promise<ReadonlyMap<string, string>> {
+  if (output === 'json' || output === 'yaml') return new Map();
+  const options = { ...read, key: keys.length === 1 ? keys[0] : undefined, values: false, retry: false };
+  const entries = await inheritedEntries(client, namespace, options).catch(() => []);
+  return new Map(entries.map((entry) => [entry.key, entry.namespace]));
 }

@@ -2,6 +2,8 @@
  * The checks of every change of a namespace, whatever route it comes by. Their order decides which error a caller gets. The write pipeline
  * runs them for each attempt, and so do dry runs. The result is valid for one epoch of the rules, which the command carries.
  */
+import { dependenciesOf } from '../../lib/contract/change-requests.ts';
+import { DELETIONS_MAX } from '../../lib/contract/policy.ts';
 import type { CommandBody, PublishBody, StepBody } from '../state/types.ts';
 import type { WriteCall } from '../services/call.ts';
 import type { Services } from '../services/context.ts';
@@ -9,6 +11,7 @@ import { reauthorizeWrite } from '../services/reauthorize.ts';
 import { linearizable } from '../services/routing/linearizable.ts';
 import type { CheckedWrite, WriteToCheck } from '../services/write/stages.ts';
 import {
+  checkDependencies,
   checkDirectReview,
   checkSchemas,
   checkStoredChanges,
@@ -18,8 +21,9 @@ import {
   withApprovals,
 } from './change-requests/validate.ts';
 import { requireUnlinked } from './inheritance/link-rules.ts';
+import { withInheritedTypes } from './inheritance/override-types.ts';
 import { requireTestedResets } from './inheritance/resets.ts';
-import { checkProtection } from './policies/protection.ts';
+import { checkConsumerProtection, checkProtection } from './policies/protection.ts';
 import { blindPuts, checkRestrictedWrite } from './restricted/writes.ts';
 import { checkAdvance, checkDirectRollout, planOf, requirePlan } from './rollouts/policy.ts';
 import { keepResolvedKeys } from './schemas/required-keys.ts';
@@ -38,7 +42,15 @@ export async function checkWrite(services: Services, call: WriteCall, write: Wri
   const keys = await changedKeys(services, call, namespace, body);
   const isWhole = body.type === 'delete-namespace';
   checkProtection(services, call, namespace, isWhole ? keys : deletedKeys(body.type === 'write' ? body.operations : []), isWhole);
-  const permitted = checkRestrictedWrite(services, call, namespace, body);
+  if (body.type === 'write' && keys.length > DELETIONS_MAX)
+    await checkConsumerProtection(services, call, namespace, deletedKeys(body.operations));
+  const isConsumer = body.type === 'write' && services.rules.sources(namespace).length > 0;
+  const permitted = checkRestrictedWrite(
+    services,
+    call,
+    namespace,
+    isConsumer ? await withInheritedTypes(services, call, body, pointerTo) : body,
+  );
   const direct = isDryRun ? permitted : checkDirectWrite(services, namespace, permitted, keys);
   const validated = await validateCommand(services, call, direct, pointerTo);
   return { epoch, body: isDryRun ? checkDirectWrite(services, namespace, validated, keys) : validated };
@@ -56,7 +68,10 @@ async function checkRequestCommand(services: Services, call: WriteCall, body: St
   const { namespace } = body;
   if (body.type === 'step-change' && !isPublishing(body.step)) {
     await checkAdvance(services, call, body);
-    if ('changes' in body.step) await checkSchemas(services, call, namespace, body.step.changes, 'operations');
+    if (!('changes' in body.step)) return body;
+    const { changes, description } = body.step;
+    if (dependenciesOf(description ?? '').length === 0) await keepResolvedKeys(services, call, namespace, changes);
+    await checkSchemas(services, call, namespace, changes, 'operations');
     return body;
   }
   const read = await readPublishable(services, call, body);
@@ -66,12 +81,16 @@ async function checkRequestCommand(services: Services, call: WriteCall, body: St
   const { changes } = read.data;
   const keys = changes.map(({ key }) => key);
   const approvals = requireApprovals(services, body, read, keys);
+  const waits = await checkDependencies(services, call, body, read);
   if (body.type === 'step-change' || body.emergency === null) requirePlan(services, namespace, keys, planOf(body, read.data));
   const isRollingOut = body.type === 'publish-change' ? body.rollout !== undefined : body.step.kind === 'rollout-stage';
   if (isRollingOut) await requireTestedResets(services, call, { namespace, changes }, read.data.rollout?.startedMs ?? Infinity);
+  // A required key may be about to arrive in a source. The publication itself checks that.
+  if (!waits) await keepResolvedKeys(services, call, namespace, changes);
   await checkStoredChanges(services, call, namespace, changes);
   const blinded = body.type === 'publish-change' ? { ...body, ...blindPuts(services, namespace, changes) } : body;
   checkProtection(services, call, namespace, deletedKeys(changes), false);
+  await checkConsumerProtection(services, call, namespace, deletedKeys(changes));
   return withApprovals(blinded, approvals);
 }
 

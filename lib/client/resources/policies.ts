@@ -15,8 +15,8 @@ import type { Answer, ReadOptions, ConditionalWriteOptions } from '../types.ts';
 export interface PolicyWriteOptions extends ConditionalWriteOptions {
   /** Only validates the change, and reports its effect. */
   readonly dryRun?: boolean | undefined;
-  /** Saves a review policy even if too few users could approve. */
-  readonly confirm?: boolean | undefined;
+  /** Saves a review policy even if too few users could approve. The name of the namespace also lets it lose many inherited keys. */
+  readonly confirm?: boolean | string | undefined;
   /** Reason for a change of `inherits` that alters values without review. */
   readonly emergency?: string | undefined;
 }

@@ -204,6 +204,10 @@ export const RequestSummary = z
       })
       .optional()
       .meta(PART),
+    waitsFor: z
+      .array(z.object({ namespace: NamespaceName, number: z.int(), iteration: z.int() }))
+      .optional()
+      .meta({ description: 'The requests in the `Depends-On` lines of its description that are not published at that iteration' }),
     superseded: z.literal(true).optional().meta({ description: 'A later run of `confman apply` has closed it, which is final' }),
     mine: z.boolean().optional().meta({
       description: 'The author is the caller, an API key of the same name, or a workload that writes by the same access rule',

@@ -22,7 +22,9 @@ export const CompareQuery = PrefixQuery.extend({
   inherited: z
     .enum(['true', 'false'])
     .optional()
-    .meta({ description: '`true`: keys and their states include inherited values. Cells still describe own entries' })
+    .meta({
+      description: '`true`: keys and their states include inherited values. Cells describe own entries, and their `inherited` the others',
+    })
     .transform((text) => text === 'true'),
   previews: z
     .enum(['true', 'false'], { error: 'it must be true or false' })
@@ -31,6 +33,22 @@ export const CompareQuery = PrefixQuery.extend({
     .prefault('false'),
 });
 export type CompareQuery = z.infer<typeof CompareQuery>;
+
+const InheritedCell = z
+  .object({
+    origin: NamespaceName.meta({ description: 'The source that has it' }),
+    type: EntryType,
+    revision: z.int(),
+    version: Version,
+    changedAt: Time,
+    changedBy: z.string(),
+    description: z.string().optional(),
+    preview: z.string().optional(),
+    truncated: z.boolean().optional(),
+    restricted: Restricted,
+    secret: z.boolean().optional().meta({ description: 'Whether a pattern of the source masks or exempts the key' }),
+  })
+  .meta({ description: 'With `inherited=true`: what the sources offer. It is the resolved value unless the cell is `present`' });
 
 export const ComparedCell = z
   .object({
@@ -49,6 +67,7 @@ export const ComparedCell = z
       .string()
       .nullable()
       .meta({ description: 'Of a missing entry: the key that has its long value here, and that the others lack' }),
+    inherited: InheritedCell.optional(),
   })
   .meta({ id: 'ComparedCell' });
 export type ComparedCell = z.infer<typeof ComparedCell>;
@@ -70,6 +89,10 @@ export type ComparedRow = z.infer<typeof ComparedRow>;
 export const Comparison = z
   .object({
     namespaces: z.array(NamespaceName),
+    sources: z
+      .array(z.array(NamespaceName))
+      .optional()
+      .meta({ description: 'The sources of each namespace, if any has some. Without `inherited=true` their values are left out' }),
     items: z.array(ComparedRow),
     counts: z
       .object({ missing: z.int(), type: z.int(), different: z.int(), same: z.int(), own: z.int(), unknown: z.int().optional() })

@@ -17,6 +17,7 @@ import {
   PurgedFlag,
   Restricted,
 } from './common.ts';
+import { OriginChange } from './inheritance.ts';
 
 export const Namespace = z
   .object({
@@ -126,6 +127,8 @@ export const WriteAnswer = z
 export type WriteAnswer = z.infer<typeof WriteAnswer>;
 
 /** Answer to a dry run: what the PUT would do in the state that was read. */
+const DryRunResolved = z.array(OriginChange).optional().meta({ description: 'If the namespace inherits values' });
+
 export const DryRunAnswer = z
   .object({
     dryRun: z.literal(true),
@@ -135,6 +138,7 @@ export const DryRunAnswer = z
     created: z.boolean(),
     previousRevision: z.int().nullable(),
     namespaceCreated: z.boolean(),
+    resolved: DryRunResolved,
   })
   .meta({ id: 'DryRunAnswer' });
 export type DryRunAnswer = z.infer<typeof DryRunAnswer>;
@@ -222,7 +226,7 @@ export const BatchChange = z
 export type BatchChange = z.infer<typeof BatchChange>;
 
 export const BatchDryRun = z
-  .object({ dryRun: z.literal(true), namespace: NamespaceName, namespaceCreated: z.boolean() })
+  .object({ dryRun: z.literal(true), namespace: NamespaceName, namespaceCreated: z.boolean(), resolved: DryRunResolved })
   .meta({ id: 'BatchDryRun' });
 export type BatchDryRun = z.infer<typeof BatchDryRun>;
 

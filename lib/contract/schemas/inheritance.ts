@@ -1,8 +1,15 @@
 /** Schemas of inherited values, and of the reach of a change. */
 import * as z from 'zod';
-import { KeyName, NamespaceName } from './common.ts';
+import { EntryType, KeyName, NamespaceName } from './common.ts';
 
 const REACH_KEYS_MAX = 10_000;
+
+const Origin = z.object({ origin: NamespaceName, type: EntryType.optional().meta({ description: 'Of a stored entry' }) }).nullable();
+
+export const OriginChange = z
+  .object({ key: KeyName, before: Origin, after: Origin })
+  .meta({ id: 'OriginChange', description: 'The namespace from which a key resolves before and after a change; null if it does not' });
+export type OriginChange = z.infer<typeof OriginChange>;
 
 export const ReachRequest = z
   .strictObject({ keys: z.array(KeyName).max(REACH_KEYS_MAX).optional().meta({ description: 'By default all that the namespace has' }) })

@@ -4,6 +4,7 @@ import { POLICY_COLOURS } from '../policy.ts';
 import { SOURCES_MAX } from '../inheritance.ts';
 import { KEY_CHARS_MAX, keyFault, labelFault } from '../names.ts';
 import { Message, NamespaceName, NextCursor, Time, Version } from './common.ts';
+import { OriginChange } from './inheritance.ts';
 import { ScopePattern } from './people.ts';
 import { RolloutRule } from './rollouts.ts';
 
@@ -188,6 +189,12 @@ export type PatternMatch = z.infer<typeof PatternMatch>;
 const LinkChange = z.object({
   altered: z.array(z.string()).meta({ description: 'The first 100 keys whose resolved values change' }),
   count: z.int(),
+  changes: z.array(OriginChange).optional().meta({ description: 'The same keys with their origins' }),
+  lost: z.int().optional().meta({ description: 'How many keys no longer resolve, or get another value' }),
+  protected: z
+    .literal(true)
+    .optional()
+    .meta({ description: 'So many protected keys are removed that `confirm` has to name the namespace' }),
   emergency: z.boolean().meta({ description: 'Whether that bypasses a review or a required rollout, and needs the parameter `emergency`' }),
 });
 export type LinkChange = z.infer<typeof LinkChange>;

@@ -143,7 +143,10 @@ export const ConfirmQuery = z.strictObject({
 export type ConfirmQuery = z.infer<typeof ConfirmQuery>;
 
 export const PolicyQuery = DryRunQuery.extend({
-  confirm: flag(false, 'Saves a review rule although too few users could approve'),
+  confirm: NamespaceText.optional().meta({
+    description:
+      '`true` saves a review rule although too few users could approve. The name of the namespace also lets it lose many inherited keys',
+  }),
   emergency: orNull(
     z.string().trim().min(1).max(200).meta({ description: 'Reason for a change of `inherits` that alters values without review' }),
   ),

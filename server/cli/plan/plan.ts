@@ -15,7 +15,11 @@ import { pruneOptions, Pruner } from './prune.ts';
 import { locationOf, originOf } from './source.ts';
 import type { ReadOptions } from '../../../lib/client/types.ts';
 import type { BatchOperation, Entry } from '../../../lib/contract/schemas/entries.ts';
-import type { PlanOptions as TypeOptions } from '../../../lib/changes/plan-import.ts';
+import type { WriteOrder } from '../../../lib/changes/write-order.ts';
+import { readPolicies } from '../read-policies.ts';
+import { Linked } from './linked.ts';
+import { type ResolvedRow, outcomesOf } from './preview.ts';
+import type { PlanOptions as TypeOptions, Typed } from '../../../lib/changes/plan-import.ts';
 import { operationOf } from '../../../lib/changes/operation.ts';
 import type { Connection } from '../connect.ts';
 import type { Run } from '../declaration.ts';
@@ -51,10 +55,15 @@ export interface Plan {
   equal: number;
   readonly refused: Refused[];
   readonly notes: Note[];
+  /** The changes that involve inherited values, as consumers get them. */
+  readonly resolved?: readonly ResolvedRow[] | undefined;
+  /** By namespace, those that have to be written before it. */
+  readonly after?: WriteOrder['after'] | undefined;
 }
 
 export interface CoveringPlan extends Plan {
   readonly coverage: Coverage;
+  readonly linked: Linked;
 }
 
 export interface PlanOptions extends TypeOptions, PruneOptions {
@@ -99,13 +108,16 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
   const spared: Coverage['saved']['spared'] = [];
   await mapConcurrently([...new Set([...covered, ...below])], NAMESPACES_AT_ONCE, async (namespace) => {
     const current = existing.has(namespace) ? await readNamespace(connection, namespace) : new Map<string, Entry>();
-    const wanted = new Map<string, SourceEntry>();
     const demands = (key: string): boolean => options.strict && deletes !== 'none' && !pruner.spares(namespace, key);
     plan.namespaces.set(namespace, { current, wanted: new Map(), hasSource: covered.has(namespace), demands });
+  });
+  const linked = await readLinked(connection, plan);
+  const planNamespace = async ([namespace, { current }]: [string, PlannedNamespace], replacedBy: ReplacedBy): Promise<void> => {
+    const wanted = new Map<string, SourceEntry>();
     for (const entry of members.get(namespace) ?? []) {
       const other = wanted.get(entry.key);
       wanted.set(entry.key, other ?? entry);
-      if (other === undefined) await planPut(entry, current.get(entry.key) ?? null, plan, options);
+      if (other === undefined) await planPut(entry, current.get(entry.key) ?? null, plan, options, replacedBy);
       else plan.refused.push({ ...originOf(entry), reason: `${locationOf(other)} is the same entry, ${namespace} ${entry.key}` });
     }
     if (deletes === 'none') return;
@@ -121,12 +133,42 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
         path: namespace,
         text: `this namespace has no files, so it is kept; ${COMMAND} apply --prefix ${source.prefix} --prune deletes its entries`,
       });
-  });
+  };
+  // Consumers come last, because an override gets the type that its source will have.
+  for (const isConsumer of [false, true]) {
+    const replacedBy = replacedIn(linked, plan.changes);
+    for (const one of plan.namespaces) if (linked.links.has(one[0]) === isConsumer) await planNamespace(one, replacedBy);
+  }
   if (deletes !== 'none') for (const note of pruner.unmatched()) plan.notes.push(note);
   plan.changes.sort((a, b) => Number(a.namespace > b.namespace) - Number(a.namespace < b.namespace));
   const files = [...covered].map((namespace) => ({ namespace, keys: members.get(namespace)?.map(({ key }) => key) ?? [] }));
   const saved = { files, prunes: deletes !== 'none', prefix: deletes === 'prefix' ? source.prefix : null, spared };
-  return { ...plan, coverage: new Coverage(saved, (namespace, key) => pruner.spares(namespace, key)) };
+  return { ...plan, linked, coverage: new Coverage(saved, (namespace, key) => pruner.spares(namespace, key)) };
+}
+
+/** Reads the policies, and what the consumers in a plan inherit. */
+export async function readLinked(connection: Connection, { namespaces }: Plan): Promise<Linked> {
+  const linked = new Linked(connection.client, planReads(connection), await readPolicies(connection.client, planReads(connection)));
+  for (const [namespace, { current }] of namespaces) linked.adopt(namespace, current.values());
+  await linked.readConsumers(namespaces.keys());
+  return linked;
+}
+
+type ReplacedBy = (namespace: string, key: string, value: string) => Typed | null;
+
+/** Finds the entry whose type a new one gets: the one that it overrides, or in a source one with the same value that a consumer resolves. */
+function replacedIn(linked: Linked, changes: readonly Change[]): ReplacedBy {
+  const outcomes = outcomesOf(linked, changes);
+  const consumersOf = groupBy(
+    [...linked.links].flatMap(([consumer, sources]) => sources.map((source) => ({ consumer, source }))),
+    ({ source }) => source,
+  );
+  return (namespace, key, value) => {
+    const own = outcomes.get(namespace)?.at(key);
+    const moved = (consumersOf.get(namespace) ?? []).map(({ consumer }) => outcomes.get(consumer)?.at(key).before);
+    const found = own?.after ?? own?.before ?? moved.find((one) => one?.value === value);
+    return found?.type === undefined ? null : { type: found.type, value: found.value };
+  };
 }
 
 function deletionOf(now: Entry): Change {
@@ -147,7 +189,7 @@ export async function readNamespace(connection: Connection, namespace: string, r
   }
 }
 
-async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, options: PlanOptions): Promise<void> {
+async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, options: PlanOptions, replacedBy: ReplacedBy): Promise<void> {
   const { namespace, path, wholeFile } = entry;
   const origin = originOf(entry);
   const refuse = (reason: string, valueLine?: number): void =>
@@ -160,12 +202,13 @@ async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, option
     return;
   }
   plan.namespaces.get(namespace)?.wanted.set(entry.key, { key: entry.key, value, expands: entry.expands });
+  const replaced = now === null ? replacedBy(namespace, entry.key, value) : null;
   const mayBeText =
     entry.type === undefined &&
     !options.strict &&
-    (now === null || options.retype === true || options.retypeKeys?.includes(entry.key) === true);
+    ((now ?? replaced) === null || options.retype === true || options.retypeKeys?.includes(entry.key) === true);
   const { type, note } = mayBeText ? await typeOfFile(path, value, valueFault) : { type: entry.type ?? typeOfName(path), note: null };
-  const row = await planEntry({ ...entry, value, type }, now, options);
+  const row = await planEntry({ ...entry, value, type }, now, options, replaced);
   const conflict = options.strict ? conflictLine(value) : null;
   if (row.kind === 'equal') plan.equal += 1;
   else if (row.reason !== null) refuse(row.reason, row.valueLine);

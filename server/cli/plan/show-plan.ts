@@ -1,14 +1,14 @@
 /** Formats a plan as a diff of values, with secrets masked. */
-import { policyInForce } from '../../../lib/contract/policy.ts';
+import { type PolicyOf, policyInForce } from '../../../lib/contract/policy.ts';
 import { keysExpandingSecrets, type Masks, masksAmong, type Secrecy, secrecyOf } from '../../../lib/contract/secrets.ts';
-import { type MaskedPair, maskFields } from '../../../lib/values/mask-fields.ts';
 import { EXIT } from '../exit.ts';
-import { unifiedDiff } from '../line-diff.ts';
 import { readPolicies } from '../read-policies.ts';
 import { printable } from '../text-table.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { actionOf, planReads } from './plan.ts';
+import { resolvedBlocks, resolvedData } from './show-preview.ts';
 import { locationOf } from './source.ts';
+import { type Side, shownValues, typesText, valueLines } from './value-lines.ts';
 import type { Connection } from '../connect.ts';
 import type { Change, Plan } from './plan.ts';
 
@@ -17,8 +17,11 @@ type SecrecyOf = (change: Change) => Secrecy;
 const SIGNS = { add: '+', change: '~', delete: '-' } as const;
 
 /** Decides which changes are masked, by the policies and by the secrets that are stored or in the files. */
-export async function readSecrecy(connection: Connection, { namespaces }: Plan): Promise<SecrecyOf> {
-  const policyOf = await readPolicies(connection.client, planReads(connection));
+export async function readSecrecy(connection: Connection, plan: Plan): Promise<SecrecyOf> {
+  return secrecyIn(await readPolicies(connection.client, planReads(connection)), plan);
+}
+
+export function secrecyIn(policyOf: PolicyOf, { namespaces }: Plan): SecrecyOf {
   const known = new Map<string, { readonly masks: Masks; readonly expanding: ReadonlySet<string> }>();
   return (change) => {
     const { namespace, operation } = change;
@@ -30,20 +33,14 @@ export async function readSecrecy(connection: Connection, { namespaces }: Plan):
       found = { masks, expanding: new Set([...keysExpandingSecrets(masks, wanted), ...(planned?.masked ?? [])]) };
       known.set(namespace, found);
     }
-    return found.expanding.has(operation.key) ? 'whole' : secrecyOf(found.masks, operation.key, ...valuesOf(change));
+    return found.expanding.has(operation.key)
+      ? 'whole'
+      : secrecyOf(found.masks, operation.key, ...sidesOf(change).map((side) => side?.value));
   };
 }
 
-/** Returns the values of a change as they may be shown; null if they are masked as a whole. */
-function shownValues(change: Change, secrecy: Secrecy): MaskedPair | null {
-  const { now, operation } = change;
-  const [before, after] = valuesOf(change);
-  if (secrecy === 'none') return { before, after };
-  return secrecy === 'whole' ? null : maskFields(now, operation.op === 'put' ? { type: operation.type ?? 'text', value: after } : null);
-}
-
-function valuesOf({ now, operation }: Change): readonly [before: string | null, after: string | null] {
-  return [now?.value ?? null, operation.op === 'put' ? operation.value : null];
+function sidesOf({ now, operation }: Change): readonly [before: Side, after: Side] {
+  return [now, operation.op === 'put' ? operation : null];
 }
 
 export function countsOf(changes: readonly Change[]): Readonly<Record<'added' | 'changed' | 'deleted', number>> {
@@ -51,10 +48,8 @@ export function countsOf(changes: readonly Change[]): Readonly<Record<'added' | 
   return { added: groups.get('add')?.length ?? 0, changed: groups.get('change')?.length ?? 0, deleted: groups.get('delete')?.length ?? 0 };
 }
 
-/** Returns the type of an entry, or `number -> text` if it changes. */
-export function typeText({ now, operation }: Change): string {
-  const types = new Set([now?.type, operation.op === 'put' ? operation.type : undefined]);
-  return [...types].filter((type) => type !== undefined).join(' -> ');
+export function typeText(change: Change): string {
+  return typesText(...sidesOf(change));
 }
 
 /** Returns the exit code of a plan with errors: their common one, or 1. */
@@ -70,11 +65,11 @@ export function errorLines({ refused }: Plan): readonly string[] {
 }
 
 /** Returns a plan for `--output json` and `yaml`. Secret values are left out. */
-export function planData({ changes, equal, refused, notes }: Plan, secrecyOfChange: SecrecyOf): object {
+export function planData({ changes, equal, refused, notes, resolved }: Plan, secrecyOfChange: SecrecyOf): object {
   const shown = changes.map((change) => {
     const { namespace, operation, now, file, line } = change;
     const secrecy = secrecyOfChange(change);
-    const [secret, values] = [secrecy !== 'none', shownValues(change, secrecy)];
+    const [secret, values] = [secrecy !== 'none', shownValues(...sidesOf(change), secrecy)];
     const types = { type: operation.op === 'put' ? operation.type : null, previousType: now?.type ?? null };
     return {
       action: actionOf(change),
@@ -88,7 +83,7 @@ export function planData({ changes, equal, refused, notes }: Plan, secrecyOfChan
       line,
     };
   });
-  return { changes: shown, unchanged: equal, errors: refused, notes };
+  return { changes: shown, resolved: resolvedData(resolved), unchanged: equal, errors: refused, notes };
 }
 
 export function planText(plan: Plan, secrecyOfChange: SecrecyOf): string {
@@ -97,33 +92,19 @@ export function planText(plan: Plan, secrecyOfChange: SecrecyOf): string {
     ...changes.flatMap((change) => [...changeLines(change, secrecyOfChange(change)), ...descriptionLines(change)]),
     '',
   ]);
+  const resolved = resolvedBlocks(plan.resolved ?? []).flatMap((block) => [...block, '']);
   const { added, changed, deleted } = countsOf(plan.changes);
   const summary =
     plan.changes.length + plan.refused.length === 0
       ? `No changes: ${plan.equal} unchanged.`
       : `Plan: ${added} to add, ${changed} to change, ${deleted} to delete, ${plan.equal} unchanged${plan.refused.length === 0 ? '' : `, ${plan.refused.length} refused`}.`;
-  return `${[...diffs, ...plan.notes.map((note) => `note: ${locationOf(note)}: ${note.text}`), summary].map(printable).join('\n')}\n`;
+  return `${[...diffs, ...resolved, ...plan.notes.map((note) => `note: ${locationOf(note)}: ${note.text}`), summary].map(printable).join('\n')}\n`;
 }
 
 function changeLines(change: Change, secrecy: Secrecy): readonly string[] {
   const head = `  ${SIGNS[actionOf(change)]} ${change.operation.key} (${typeText(change)})`;
-  const [old, young] = valuesOf(change);
-  if (old === young) return [head];
-  const shown = shownValues(change, secrecy);
-  if (shown === null || shown.before === shown.after) return [`${head}: ********`];
-  const { before, after } = shown;
-  const values = [before, after].filter((value) => value !== null);
-  // Quotes show white space and a final line end.
-  if (values.every((value) => !value.trimEnd().includes('\n')))
-    return [`${head}: ${values.map((value) => JSON.stringify(value)).join(' -> ')}`];
-  // The bar keeps a line of a value from being read as a command to the CI system.
-  return [
-    head,
-    ...unifiedDiff(before ?? '', after ?? '')
-      .split('\n')
-      .slice(0, -1)
-      .map((line) => `    | ${line}`),
-  ];
+  const [before, after] = sidesOf(change);
+  return before?.value === after?.value ? [head] : valueLines(head, before, after, secrecy);
 }
 
 function descriptionLines({ operation }: Change): readonly string[] {

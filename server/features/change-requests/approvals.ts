@@ -9,6 +9,8 @@ import { removedUserOf } from '../../auth/rule-table.ts';
 import type { AnswerOf, Participant, PersonRow, RequestHead, RequestRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Services } from '../../services/context.ts';
+import type { Call } from '../../services/call.ts';
+import { awaitedBy } from './dependencies.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
 import { policyName } from '../../services/rules/policy-names.ts';
 
@@ -38,14 +40,14 @@ function hasUnknownWriter({ writers }: RequestHead, { trustedProposers = [] }: R
 }
 
 export class Approvals {
-  readonly #services: Pick<Services, 'engine' | 'rules' | 'accessRules'>;
+  readonly #services: Pick<Services, 'engine' | 'reads' | 'rules' | 'accessRules'>;
   readonly #accessRules: ReadonlyMap<string, AccessRule>;
   readonly #users = new Map<string, Membership>();
   readonly #removals = new Map<string, AnswerOf<'userRemoval'>>();
   /** Names of the rules that were saved for a user who has been removed since. */
   readonly #void = new Set<string>();
 
-  constructor(services: Pick<Services, 'engine' | 'rules' | 'accessRules'>) {
+  constructor(services: Pick<Services, 'engine' | 'reads' | 'rules' | 'accessRules'>) {
     this.#services = services;
     const { rows } = services.engine.read(CLUSTER_GROUP, { type: 'documents', kind: 'access-rule' }).data;
     this.#accessRules = new Map(
@@ -125,9 +127,9 @@ export class Approvals {
     );
   }
 
-  /** Whether a publication has to wait, for approvals or for the part before. */
-  mustWait(row: RequestRow): boolean {
-    return row.waitsFor !== undefined || this.standingOf(row).missing.length > 0;
+  /** Whether a publication has to wait: for approvals, for the part before, or for a request that it depends on. */
+  async mustWait(call: Call, row: RequestRow): Promise<boolean> {
+    return row.waitsFor !== undefined || this.standingOf(row).missing.length > 0 || (await awaitedBy(this.#services, call, row)).length > 0;
   }
 
   /** Whether the caller is an approver under some policy of the keys. Without any, the editors of the namespace may review. */

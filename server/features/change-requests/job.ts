@@ -55,13 +55,13 @@ export class AutoPublishJob {
   /** @returns whether anything has to be retried */
   async step(): Promise<boolean> {
     const { engine, map } = this.#services;
-    const { level, commonIndex } = engine.view(CLUSTER_GROUP);
+    const { level } = engine.view(CLUSTER_GROUP);
     if (!this.leads() || level < REVIEW_LEVEL) return false;
     map.refresh();
+    // Plain writes approve nothing, and do not move the common index. A request may wait for one in any group.
+    const version = map.groups.map((group) => this.#changes.versionOf(group)).join();
     const settled = await Promise.all(
       map.groups.map(async (group) => {
-        // Plain writes approve nothing, and do not move the common index.
-        const version = `${commonIndex} ${this.#changes.versionOf(group)}`;
         if (this.#changes.hasChanged(group, version) && !(await this.#publishIn(group))) return false;
         this.#changes.markHandled(group, version);
         return true;
@@ -87,9 +87,8 @@ export class AutoPublishJob {
       for (const row of page.rows) {
         before = placeOf(row);
         approvals ??= new Approvals(this.#services);
-        if (approvals.mustWait(row)) continue;
         try {
-          await this.#publish(row);
+          if (!(await approvals.mustWait(driverCall(this.#stopping, null, row.namespace), row))) await this.#publish(row);
         } catch (error) {
           if (asServiceError(error) === null) throw error;
           isSettled = false;

@@ -12,7 +12,9 @@ import { checkBytes, checkKeys } from '../entries/write-batch.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { requireLevelAt } from '../../services/rules/documents.ts';
+import { overriddenBy } from '../../services/rules/resolve-write.ts';
 import { Approvals } from './approvals.ts';
+import { requireVisibleDependencies } from './dependencies.ts';
 import { type RequestName, outOfDate } from './errors.ts';
 import { hasPipelineLevel } from './level.ts';
 import { findRequest } from './read.ts';
@@ -56,6 +58,8 @@ async function changesOf(
     { type: 'entryHeads', namespace, keys: operations.map(({ key }) => key) },
     linearizable(call),
   );
+  const untyped = operations.filter((one) => one.op === 'put' && one.type === undefined);
+  const overridden = await overriddenBy(services, call, { namespace, operations: untyped });
   const changes: ProposedChange[] = [];
   const stale: string[] = [];
   for (const [at, operation] of operations.entries()) {
@@ -74,7 +78,7 @@ async function changesOf(
       changes.push(
         await changeOf(services, call, namespace, operation, at, {
           revision: operation.revision ?? revision,
-          type: before?.type ?? live?.type ?? null,
+          type: before?.type ?? live?.type ?? overridden.get(key)?.type ?? null,
         }),
       );
   }
@@ -115,6 +119,7 @@ export async function createRequest(services: Services, call: WriteCall, namespa
     if (read.data === null) throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
   }
   const { title, description = '', draft = false, operations } = body;
+  requireVisibleDependencies(call, description);
   const changes = await changesOf(services, call, namespace, operations, []);
   const aliases = new Approvals(services).aliasesOf(call.principal);
   const origin = hasPipelineLevel(services, namespace) ? originOf(body) : undefined;
@@ -130,6 +135,7 @@ export async function editRequest(services: Services, call: WriteCall, name: Req
   if (title === null && description === null && !opens && operations.length === 0)
     throw new ServiceError('invalid-body', 'an edit needs operations, a title, a description or "draft": false');
   const { data, approvals } = await findRequest(services, withRestricted(linearizable(call), 'omit'), name, 'changes');
+  requireVisibleDependencies(call, description ?? '', data.description);
   const changes = await changesOf(services, call, name.namespace, operations, data.changes);
   const aliases = approvals.aliasesOf(call.principal);
   return submit(services, call, stepBody(name, iteration, { kind: 'edit', title, description, opens, aliases, changes }), 'write');

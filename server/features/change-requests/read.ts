@@ -12,6 +12,8 @@ import { decodeCursor, encodeVectorCursor, isRevision, isText, reachingCursor } 
 import { factsOf, fanOut } from '../../services/lists/fan-out.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import { timeOf } from '../../services/rows.ts';
+import { keepResolvedKeys } from '../schemas/required-keys.ts';
+import { awaitedBy } from './dependencies.ts';
 import { Approvals, isApprover } from './approvals.ts';
 import { type RequestName, notFound } from './errors.ts';
 import { summaryOf, toActor } from './summary.ts';
@@ -67,9 +69,12 @@ async function violationsOf(
   services: Services,
   call: Call,
   { namespace, state, changes }: FoundRequest,
+  waits: boolean,
 ): Promise<Pick<ChangeRequest, 'schemaErrors'> & { readonly status?: string }> {
   try {
-    if (state === 'open' || state === 'draft') await checkSchemas(services, call, namespace, changes, 'changes');
+    if (state !== 'open' && state !== 'draft') return { schemaErrors: [] };
+    if (!waits) await keepResolvedKeys(services, call, namespace, changes);
+    await checkSchemas(services, call, namespace, changes, 'changes');
     return { schemaErrors: [] };
   } catch (error) {
     if (error instanceof ServiceError && error.code === 'required-key')
@@ -113,9 +118,10 @@ export async function getRequest(services: Services, call: Call, name: RequestNa
   if (asOf !== undefined) requireReadable((await findRequest(services, withRestricted(call, 'omit'), name, 'all', asOf)).data, asOf);
   const { data: row, approvals, ...read } = await findRequest(services, call, name, 'all', asOf);
   if (asOf !== undefined) requireReadable(row, asOf);
-  const summary = summaryOf(services, approvals, call.principal, row);
+  const awaited = await awaitedBy(services, call, row);
+  const summary = summaryOf(services, approvals, call.principal, row, awaited);
   const requirements = await withEligible(services, call, approvals, row, summary);
-  const violations = (asOf ?? row.iteration) === row.iteration ? await violationsOf(services, call, row) : null;
+  const violations = (asOf ?? row.iteration) === row.iteration ? await violationsOf(services, call, row, awaited.length > 0) : null;
   const { schemaErrors = [], status = summary.status } = violations ?? {};
   const steps = row.steps.map(({ step, kind, iteration, actorId, actor, timeMs, subject, text }) => ({
     step,
@@ -186,8 +192,8 @@ export async function listRequests(services: Services, call: Call, input: ListIn
       data: { items, nextCursor: hasNext ? encodeVectorCursor(services.engine, question, parts, before) : null },
     });
     for (const row of rows) {
-      const summary =
-        (state === null || row.state === state) && approvals.maySee(principal, row) ? summaryOf(services, approvals, principal, row) : null;
+      const isListed = (state === null || row.state === state) && approvals.maySee(principal, row);
+      const summary = isListed ? summaryOf(services, approvals, principal, row, await awaitedBy(services, call, row)) : null;
       if (summary !== null && (waitingFor === null || summary.waitingForMe)) {
         if (items.length === limit) return page(true);
         items.push(summary);

@@ -84,7 +84,7 @@ export async function publishRequest(
   const right = emergency === null ? 'write' : 'admin';
   requireNamespace(call.principal, right, name.namespace);
   const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
-  const waits = whenApproved && data.state === 'open' && approvals.mustWait(data);
+  const waits = whenApproved && data.state === 'open' && (await approvals.mustWait(linearizable(call), data));
   return submit(
     services,
     call,

@@ -1,4 +1,5 @@
 /** Describes a change request to a caller: what it still needs, and what the caller can do with it. */
+import type { Dependency } from '../../../lib/contract/change-requests.ts';
 import { actorKind } from '../../../lib/contract/names.ts';
 import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
@@ -7,6 +8,7 @@ import type { Participant, RequestRow } from '../../state/types.ts';
 import type { Services } from '../../services/context.ts';
 import { timeOf } from '../../services/rows.ts';
 import { type Approvals, type ApprovalStatus, isApprover } from './approvals.ts';
+import { awaitedText } from './dependencies.ts';
 import { outOfDateText } from './errors.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 
@@ -20,7 +22,7 @@ function isFlagged({ published }: RequestRow): boolean {
   return published !== null && published.emergency !== null && published.acknowledgedBy === null;
 }
 
-function statusOf(row: RequestRow, { missing }: ApprovalStatus): string {
+function statusOf(row: RequestRow, { missing }: ApprovalStatus, awaited: readonly Dependency[]): string {
   if (row.superseded === true) return 'Superseded by a later run of apply, without being published.';
   if (row.state === 'closed') return 'Closed without being published.';
   if (row.state === 'published') return isFlagged(row) ? 'Published in an emergency: an approver has to acknowledge it.' : 'Published.';
@@ -30,7 +32,8 @@ function statusOf(row: RequestRow, { missing }: ApprovalStatus): string {
   if (row.state === 'draft') return 'Draft: only you can see it until you open it for review.';
   if (missing.length === 0 && row.rollout?.state === 'rolled-back' && row.isRolloutOutdated !== true)
     return 'The last rollout was rolled back, and nothing was published.';
-  const order = row.waitsFor === undefined ? '' : ` It can be published only after #${row.waitsFor}.`;
+  const first = row.waitsFor === undefined ? awaitedText(awaited) : `#${row.waitsFor}`;
+  const order = first === '' ? '' : ` It can be published only after ${first}.`;
   if (missing.length > 0) return `Not approved yet: ${missing.join('; ')}.${order}`;
   return order === '' ? 'Ready to publish.' : `Approved.${order}`;
 }
@@ -64,11 +67,12 @@ function waitsFor(
   row: RequestRow,
   standing: ApprovalStatus,
   allowed: readonly Action[],
+  isNext: boolean,
 ): boolean {
   if (row.state !== 'open') return allowed.includes('acknowledge');
   if (row.rollout?.state === 'running') return false;
   const needsEdit = row.outOfDate.length > 0 || row.reviews.some(({ verdict }) => verdict === 'request-changes');
-  if (needsEdit || standing.missing.length === 0) return approvals.isOwn(keyId, row) && (needsEdit || row.waitsFor === undefined);
+  if (needsEdit || standing.missing.length === 0) return approvals.isOwn(keyId, row) && (needsEdit || isNext);
   if (!allowed.includes('review') || approvals.reviewsOf(row).some(({ id }) => id === keyId)) return false;
   return standing.requirements.some((one) => one.given < one.required && isApprover(approvals.user(keyId), one.approvers, row.namespace));
 }
@@ -85,7 +89,13 @@ function rolloutOf({ whenApproved, plan, rollout, isRolloutOutdated: outdated }:
   };
 }
 
-export function summaryOf(services: Pick<Services, 'rules'>, approvals: Approvals, principal: Principal, row: RequestRow): RequestSummary {
+export function summaryOf(
+  services: Pick<Services, 'rules'>,
+  approvals: Approvals,
+  principal: Principal,
+  row: RequestRow,
+  awaited: readonly Dependency[],
+): RequestSummary {
   const { namespace, number, iteration, state, title, changeCount, commentCount, published, reverts } = row;
   const standing = state === 'open' || state === 'draft' ? approvals.standingOf(row) : { requirements: [], counted: [], missing: [] };
   const allowed = allowedOf(services, approvals, principal, row);
@@ -105,7 +115,7 @@ export function summaryOf(services: Pick<Services, 'rules'>, approvals: Approval
     requirements: standing.requirements,
     approved: state === 'open' && standing.missing.length === 0,
     outOfDate: [...row.outOfDate],
-    status: statusOf(row, standing),
+    status: statusOf(row, standing, awaited),
     whenApproved: row.whenApproved === null ? null : toActor(row.whenApproved),
     ...rolloutOf(row),
     publishedVersion: published === null ? null : formatVersion(published.at.group, published.at),
@@ -113,9 +123,10 @@ export function summaryOf(services: Pick<Services, 'rules'>, approvals: Approval
     reverts,
     ...(row.origin === undefined ? {} : { origin: row.origin }),
     ...(row.part === undefined ? {} : { part: { ...row.part, waitsFor: row.waitsFor ?? null } }),
+    ...(awaited.length === 0 ? {} : { waitsFor: [...awaited] }),
     ...(row.superseded === undefined ? {} : { superseded: row.superseded }),
     mine: approvals.isAuthor(principal, row),
-    waitingForMe: waitsFor(approvals, principal, row, standing, allowed),
+    waitingForMe: waitsFor(approvals, principal, row, standing, allowed, row.waitsFor === undefined && awaited.length === 0),
     allowed,
   };
 }

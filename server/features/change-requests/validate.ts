@@ -5,9 +5,9 @@ import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { keepResolvedKeys } from '../schemas/required-keys.ts';
 import { requireSchemas } from '../schemas/match.ts';
 import { Approvals } from './approvals.ts';
+import { awaitedBy, awaitedText } from './dependencies.ts';
 import { notFound, outOfDate } from './errors.ts';
 import { canReveal, withRestricted } from '../../services/reveal-permission.ts';
 import { isRestricted } from '../../../lib/contract/restricted.ts';
@@ -30,7 +30,7 @@ export function checkDirectReview(
 }
 
 /**
- * Validates changes against the required keys and the schemas.
+ * Validates changes against the schemas.
  *
  * @param list name of the list that the pointers of errors refer to
  */
@@ -41,7 +41,6 @@ export async function checkSchemas(
   changes: readonly ProposedChange[],
   list: string,
 ): Promise<void> {
-  await keepResolvedKeys(services, call, namespace, changes);
   const puts = changes.flatMap(({ key, type, value }) => (type === null || value === null ? [] : [{ key, type, value }]));
   await requireSchemas(services, call, namespace, puts, (key) => `/${list}/${changes.findIndex((change) => change.key === key)}/value`);
 }
@@ -102,6 +101,18 @@ export async function readPublishable(services: Services, call: Call, body: Step
   if (request.state !== 'open') throw new ServiceError('request-state', `change request ${number} is not open`, {}, { read });
   if (request.outOfDate.length > 0) throw outOfDate(request.outOfDate, { read });
   return { ...read, data: request };
+}
+
+/** Returns whether the request waits for another. @throws ServiceError `request-state` if so, unless the step only turns `whenApproved` on */
+export async function checkDependencies(services: Services, call: Call, body: StepBody | PublishBody, read: RequestRead): Promise<boolean> {
+  const awaited = await awaitedBy(services, linearizable(call), read.data);
+  if (awaited.length === 0 || (body.type === 'step-change' && body.step.kind === 'auto-publish')) return awaited.length > 0;
+  throw new ServiceError(
+    'request-state',
+    `change request ${body.number} can be published only after ${awaitedText(awaited)}`,
+    {},
+    { read },
+  );
 }
 
 /** Returns the approvals that count. @throws ServiceError `not-approved`, or `forbidden` for an emergency that no policy allows */

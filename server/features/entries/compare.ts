@@ -2,6 +2,8 @@
  * Compares namespaces key by key: states, types, revisions and previews. One page compares one state of each namespace; the next page may
  * compare later ones.
  */
+import { resolveLayers } from '../../../lib/contract/inheritance.ts';
+import { isMarked } from '../../../lib/contract/secrets.ts';
 import { isOwnKey } from '../../../lib/contract/policy.ts';
 import { missingKeys } from '../../../lib/contract/required.ts';
 import type { ComparedCell, ComparedRow, Comparison } from '../../../lib/contract/schemas/compare.ts';
@@ -13,7 +15,8 @@ import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { timeOf } from '../../services/rows.ts';
 import { keysIn } from '../../services/lists/read-layer.ts';
-import { throughLink } from '../../services/rules/links.ts';
+import { readLayers } from '../../services/lists/layers.ts';
+import { withLinks } from '../../services/rules/links.ts';
 import { factsOf } from '../../services/lists/fan-out.ts';
 
 /** Most entries, and most bytes of values, that one scan returns. */
@@ -38,23 +41,33 @@ export interface CompareInput {
   readonly cursor: string | null;
 }
 
+type Print = PrintRow & { readonly namespace: string; readonly group: string };
+type InheritedPrint = Print & { readonly secret: boolean | undefined };
+
+type Deletion = RevisionRow & { readonly group: string };
+
+interface Layer {
+  readonly namespace: string;
+  readonly rows: () => readonly Print[];
+}
+
 interface Side {
   readonly read: ReadResult<unknown>;
-  readonly entries: ReadonlyMap<string, PrintRow>;
-  /** What the sources have, if that counts. */
-  readonly inherited?: ReadonlyMap<string, PrintRow> | undefined;
+  readonly entries: ReadonlyMap<string, Print>;
+  /** What the sources offer, if that counts. */
+  readonly inherited: ReadonlyMap<string, InheritedPrint>;
   /** Keys of long values, by the hash of the value. */
   readonly keysOf: ReadonlyMap<string, readonly string[]>;
   /** Required keys that the namespace lacks. */
   readonly lacks: ReadonlySet<string>;
 }
 
-async function sideOf(services: Services, call: Call, namespace: string, { prefix, previews }: CompareInput): Promise<Side> {
-  const entries = new Map<string, PrintRow>();
-  const keysOf = new Map<string, string[]>();
-  let after: string | null = null;
+async function readPrints(services: Services, call: Call, namespace: string, input: CompareInput): Promise<ReadResult<Layer>> {
+  const { prefix, previews } = input;
+  const prints: Print[] = [];
   let asOf: number | null = null;
   for (;;) {
+    const after = prints.at(-1)?.key ?? null;
     const query = { type: 'prints', namespace, prefix, previews, after, asOf, rowsMax: PAGE_ROWS, bytesMax: PAGE_BYTES } as const;
     const read: ReadResult<{ rows: readonly PrintRow[]; more: boolean; asOfGone: boolean; namespaceExists: boolean }> =
       await services.reads.scan(namespace, query, call);
@@ -62,32 +75,44 @@ async function sideOf(services: Services, call: Call, namespace: string, { prefi
     if (after === null && !namespaceExists)
       throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
     if (asOfGone) throw new ServiceError('cursor-expired', `${namespace} changed too much while it was read: try again`, {}, { read });
-    for (const row of rows) {
-      entries.set(row.key, row);
-      if (row.print === null || row.length < RENAMED_LENGTH_MIN) continue;
-      const keys = keysOf.get(row.print);
-      if (keys === undefined) keysOf.set(row.print, [row.key]);
-      else keys.push(row.key);
-    }
-    if (!more) {
-      const inherited = await keysIn(services, call, services.rules.sources(namespace));
-      const lacks = missingKeys(namespace, services.rules.policyOf, [...entries.keys(), ...inherited]).map(({ value }) => value);
-      return { read, entries, keysOf, lacks: new Set(lacks.filter((key) => key.startsWith(prefix))) };
-    }
-    if (entries.size >= ENTRIES_MAX)
+    for (const row of rows) prints.push({ ...row, namespace, group: row.group ?? read.group });
+    if (!more) return { ...read, data: { namespace, rows: () => prints } };
+    if (prints.length >= ENTRIES_MAX)
       throw new ServiceError('invalid-parameter', `${namespace} has more than ${ENTRIES_MAX} entries: compare a part of them, by prefix`);
-    after = rows.at(-1)?.key ?? after;
     asOf ??= read.applied.index;
   }
 }
 
-async function resolvedSideOf(services: Services, call: Call, namespace: string, input: CompareInput): Promise<Side> {
-  const own = await sideOf(services, call, namespace, input);
-  const sources = input.inherited === true ? services.rules.sources(namespace) : [];
-  const layers = await Promise.all(
-    sources.map(async (source) => sideOf(services, throughLink(services, call, namespace, source), source, { ...input, previews: false })),
+/** @returns the sources if they count, and the namespace last */
+async function layersOf(services: Services, call: Call, namespace: string, input: CompareInput): Promise<ReadResult<readonly Layer[]>> {
+  const read = async (by: Call, layer: string): Promise<ReadResult<Layer>> => readPrints(services, by, layer, input);
+  const resolves = (): boolean => input.inherited === true && services.rules.sources(namespace).length > 0;
+  const own = resolves() ? null : await read(call, namespace);
+  if (own !== null && !resolves()) return { ...own, data: [own.data] };
+  const layers = await withLinks(services, call, namespace, async (sources) =>
+    readLayers(services, call, { consumer: namespace, namespaces: [...sources, namespace], prefix: input.prefix, read }),
   );
-  return { ...own, inherited: new Map(layers.flatMap(({ entries }) => [...entries])) };
+  return { ...layers, data: layers.data.map(({ data }) => data) };
+}
+
+async function sideOf(services: Services, call: Call, namespace: string, input: CompareInput): Promise<Side> {
+  const { rules } = services;
+  const read = await layersOf(services, call, namespace, input);
+  const layers = read.data.map((layer) => layer.rows());
+  const entries = new Map(layers.pop()?.map((row) => [row.key, row]));
+  const inherited = new Map<string, InheritedPrint>();
+  for (const [key, row] of resolveLayers(layers))
+    inherited.set(key, { ...row, secret: isMarked(rules.inForce(row.namespace), key) ?? undefined });
+  const keysOf = new Map<string, string[]>();
+  for (const { key, print, length } of entries.values()) {
+    if (print === null || length < RENAMED_LENGTH_MIN) continue;
+    const keys = keysOf.get(print);
+    if (keys === undefined) keysOf.set(print, [key]);
+    else keys.push(key);
+  }
+  const offered = input.inherited === true ? inherited.keys() : await keysIn(services, call, rules.sources(namespace));
+  const lacks = missingKeys(namespace, rules.policyOf, [...entries.keys(), ...offered]).map(({ value }) => value);
+  return { read, entries, inherited, keysOf, lacks: new Set(lacks.filter((key) => key.startsWith(input.prefix))) };
 }
 
 function stateOf(cells: readonly (PrintRow | undefined)[]): ComparedRow['state'] {
@@ -110,33 +135,27 @@ function renamedIn(here: Side, sides: readonly Side[], key: string): string | nu
   return null;
 }
 
-function cellOf(side: Side, sides: readonly Side[], key: string, deletion: RevisionRow | undefined): ComparedCell {
-  const { group } = side.read;
-  const entry = side.entries.get(key);
-  if (entry !== undefined) {
-    const { type, revision, position, updatedAtMs, updatedBy, preview, length } = entry;
-    const shown = preview === undefined ? {} : { preview, truncated: preview.length < length };
-    const version = formatVersion(entry.group ?? group, position);
-    return {
-      state: 'present',
-      type,
-      revision,
-      version,
-      changedAt: timeOf(updatedAtMs),
-      changedBy: updatedBy,
-      renamed: null,
-      ...shown,
-      description: entry.description,
-      restricted: entry.restricted,
-    };
-  }
-  const renamed = renamedIn(side, sides, key);
-  const required = side.lacks.has(key) || undefined;
-  if (deletion === undefined)
-    return { state: 'missing', type: null, revision: null, version: null, changedAt: null, changedBy: null, renamed, required };
-  const { revision, position, timeMs, author } = deletion;
-  const version = formatVersion(deletion.group ?? group, position);
-  return { state: 'missing', type: null, revision, version, changedAt: timeOf(timeMs), changedBy: author, renamed, required };
+function factsOfPrint(print: Print): Omit<NonNullable<ComparedCell['inherited']>, 'origin'> {
+  const { type, revision, group, position, updatedAtMs, updatedBy, preview, length, description, restricted } = print;
+  const shown = preview === undefined ? {} : { preview, truncated: preview.length < length };
+  const version = formatVersion(group, position);
+  return { type, revision, version, changedAt: timeOf(updatedAtMs), changedBy: updatedBy, ...shown, description, restricted };
+}
+
+function cellOf(side: Side, sides: readonly Side[], key: string, deletion: Deletion | undefined): ComparedCell {
+  const [entry, offered] = [side.entries.get(key), side.inherited.get(key)];
+  const inherited = offered && { origin: offered.namespace, ...factsOfPrint(offered), secret: offered.secret };
+  if (entry !== undefined) return { state: 'present', ...factsOfPrint(entry), renamed: null, inherited };
+  const missing = {
+    state: 'missing',
+    type: null,
+    renamed: renamedIn(side, sides, key),
+    required: side.lacks.has(key) || undefined,
+    inherited,
+  } as const;
+  if (deletion === undefined) return { ...missing, revision: null, version: null, changedAt: null, changedBy: null };
+  const { revision, group, position, timeMs, author } = deletion;
+  return { ...missing, revision, version: formatVersion(group, position), changedAt: timeOf(timeMs), changedBy: author };
 }
 
 /** Deletions of the keys that a namespace lacks but once had. */
@@ -146,16 +165,16 @@ async function deletionsOf(
   namespace: string,
   side: Side,
   keys: readonly string[],
-): Promise<ReadonlyMap<string, RevisionRow>> {
+): Promise<ReadonlyMap<string, Deletion>> {
   const missing = keys.filter((key) => !side.entries.has(key));
   if (missing.length === 0) return new Map();
-  const { data } = await services.reads.scan(namespace, { type: 'lastDeletions', namespace, keys: missing }, call);
-  return new Map(data.map((row) => [row.key, row]));
+  const { data, group } = await services.reads.scan(namespace, { type: 'lastDeletions', namespace, keys: missing }, call);
+  return new Map(data.map((row) => [row.key, { ...row, group: row.group ?? group }]));
 }
 
 /** All keys, with the required ones, in the order of their UTF-8 bytes like every list of keys. */
 function allKeys(sides: readonly Side[]): readonly string[] {
-  const keys = [...new Set(sides.flatMap(({ entries, inherited, lacks }) => [...entries.keys(), ...(inherited?.keys() ?? []), ...lacks]))];
+  const keys = [...new Set(sides.flatMap(({ entries, inherited, lacks }) => [...entries.keys(), ...inherited.keys(), ...lacks]))];
   const plain = keys.every((key) => /^[\x20-\x7e]*$/.test(key));
   return plain ? keys.toSorted((a, b) => (a < b ? -1 : 1)) : keys.toSorted((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
 }
@@ -163,7 +182,7 @@ function allKeys(sides: readonly Side[]): readonly string[] {
 /** One read per group: the one with the highest applied index. */
 function newestOfGroups(sides: readonly Side[]): readonly ReadResult<unknown>[] {
   const reads = new Map<string, ReadResult<unknown>>();
-  for (const { read } of sides) {
+  for (const read of sides.flatMap((side) => [side.read, ...(side.read.also ?? []).map((one) => ({ ...side.read, ...one }))])) {
     const known = reads.get(read.group);
     if (known === undefined || known.applied.index < read.applied.index) reads.set(read.group, read);
   }
@@ -176,7 +195,7 @@ export async function compareNamespaces(services: Services, call: Call, input: C
   for (const namespace of namespaces) requireNamespace(call.principal, 'read', namespace);
   const twice = namespaces.find((namespace, at) => namespaces.indexOf(namespace) !== at);
   if (twice !== undefined) throw new ServiceError('invalid-parameter', `${twice} is named twice: choose different namespaces`);
-  const sides = await Promise.all(namespaces.map((namespace) => resolvedSideOf(services, call, namespace, input)));
+  const sides = await Promise.all(namespaces.map((namespace) => sideOf(services, call, namespace, input)));
   const policies = namespaces.map((namespace) => services.rules.inForce(namespace));
 
   const counts: Comparison['counts'] = { missing: 0, type: 0, different: 0, same: 0, own: 0 };
@@ -185,7 +204,7 @@ export async function compareNamespaces(services: Services, call: Call, input: C
   const isBehind = (key: string): boolean => cursor === null || Buffer.compare(Buffer.from(key), Buffer.from(cursor)) > 0;
   let total = 0;
   for (const key of allKeys(sides)) {
-    const state = stateOf(sides.map(({ entries, inherited }) => entries.get(key) ?? inherited?.get(key)));
+    const state = stateOf(sides.map(({ entries, inherited }) => entries.get(key) ?? inherited.get(key)));
     const own = policies.some((policy) => isOwnKey(policy, key));
     const counted = own && state === 'different' ? 'own' : state;
     counts[counted] = (counts[counted] ?? 0) + 1;
@@ -201,5 +220,7 @@ export async function compareNamespaces(services: Services, call: Call, input: C
     cells: sides.map((side, at) => cellOf(side, sides, row.key, deletions[at]?.get(row.key))),
   }));
   const nextCursor = chosen.length > limit ? (keys.at(-1) ?? null) : null;
-  return { ...factsOf(newestOfGroups(sides)), data: { namespaces: [...namespaces], items, counts, total, nextCursor } };
+  const linked = namespaces.map((namespace) => [...services.rules.sources(namespace)]);
+  const sources = linked.some(({ length }) => length > 0) ? linked : undefined;
+  return { ...factsOf(newestOfGroups(sides)), data: { namespaces: [...namespaces], sources, items, counts, total, nextCursor } };
 }

@@ -1,4 +1,6 @@
 /** Validates a write as `writeEntries` would, predicts what the state machine would say to it, and writes nothing. */
+import { originChangeOf } from '../../../lib/contract/resolution.ts';
+import type { OriginChange } from '../../../lib/contract/schemas/inheritance.ts';
 import type { EntryRow, EntryState, Precondition } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Call, ReadResult, WriteCall } from '../../services/call.ts';
@@ -6,6 +8,7 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { toEntry } from '../../services/rows.ts';
 import { readDocument } from '../../services/rules/documents.ts';
+import { resolveWrite } from '../../services/rules/resolve-write.ts';
 import { validateOperations, type OperationInput, writeBody } from './write-entries.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 
@@ -13,6 +16,8 @@ export interface DryRun {
   /** The entry that each operation would change; null if there is none. */
   readonly entries: readonly (EntryState | null)[];
   readonly namespaceCreated: boolean;
+  /** Absent unless the namespace has sources. */
+  readonly resolved: OriginChange[] | undefined;
 }
 
 function holds({ ifMatch, ifAbsent }: Precondition, { group, data: entry }: ReadResult<EntryState | null>): boolean {
@@ -63,5 +68,9 @@ export async function dryRunEntries(
     if (refusal !== null) throw refusal;
     entries.push(found.data);
   }
-  return { ...read, data: { entries, namespaceCreated: read.data === null } };
+  const outcome =
+    services.rules.sources(namespace).length === 0
+      ? null
+      : await resolveWrite(services, call, namespace, { namespace, operations: wanted });
+  return { ...read, data: { entries, namespaceCreated: read.data === null, resolved: outcome?.changes().map(originChangeOf) } };
 }

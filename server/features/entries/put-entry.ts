@@ -46,14 +46,16 @@ export async function dryRunPut(services: Services, call: WriteCall, input: PutE
   const wanted = { op: 'put', key, value: body.value, type: body.type ?? null, ...precondition } as const;
   const read = await dryRunEntries(services, call, namespace, [wanted], () => POINTER);
   const [entry = null] = read.data.entries;
+  const { resolved } = read.data;
   const data: DryRunAnswer = {
     dryRun: true,
     namespace,
     key,
-    type: body.type ?? entry?.type ?? 'text',
+    type: body.type ?? entry?.type ?? resolved?.[0]?.before?.type ?? 'text',
     created: entry === null,
     previousRevision: entry?.revision ?? null,
     namespaceCreated: read.data.namespaceCreated,
+    resolved,
   };
   return { ...read, data };
 }

@@ -33,7 +33,7 @@ async function wantedOf(services: Services, call: WriteCall, { namespace, body }
 export async function dryRunBatch(services: Services, call: WriteCall, input: BatchInput): Promise<ReadResult<BatchDryRun>> {
   const { namespace } = input;
   const read = await dryRunEntries(services, call, namespace, await wantedOf(services, call, input), pointerTo);
-  return { ...read, data: { dryRun: true, namespace, namespaceCreated: read.data.namespaceCreated } };
+  return { ...read, data: { dryRun: true, namespace, namespaceCreated: read.data.namespaceCreated, resolved: read.data.resolved } };
 }
 
 export async function writeBatch(services: Services, call: WriteCall, input: BatchInput): Promise<WriteResult<BatchAnswer>> {

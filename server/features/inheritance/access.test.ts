@@ -1,6 +1,7 @@
 /** A reader of a consumer gets the current values of its sources, and nothing else. */
 import { beforeEach, expect, test } from 'vitest';
-import { reachLines } from '../../cli/inherited.ts';
+import { readPreview } from '../../cli/plan/preview.ts';
+import { previewLines } from '../../cli/plan/show-preview.ts';
 import { readPolicies } from '../../cli/read-policies.ts';
 import { EventReader } from '../../http/testing/sse.ts';
 import { ask, routesWith } from './testing/acceptance.ts';
@@ -27,8 +28,11 @@ beforeEach(async () => {
   viewer = await keyOf({ role: 'editor', scope: ['shop'] });
 });
 
-test('gets current values on two routes, the past on none, and nothing after unlinking', async () => {
-  expect([await routesWith(caller(), NOW), await routesWith(caller(), PAST)]).toEqual([['getResolved', 'listInherited'], []]);
+test('gets current values on three routes, the past on none, and nothing after unlinking', async () => {
+  expect([await routesWith(caller(), NOW), await routesWith(caller(), PAST)]).toEqual([
+    ['compareNamespaces', 'getResolved', 'listInherited'],
+    [],
+  ]);
   expect(await ask(caller(), '/api/v1/namespaces/shop/resolved')).toContain('"origin":"shared"');
   await expect(client(viewer).config.put('shared', 'broker', { value: 'x' })).rejects.toMatchObject({ code: 'forbidden' });
   await client().policies.delete('shop');
@@ -46,17 +50,19 @@ test('learns which values the source masks, although its policy is hidden', asyn
   const minVersion = (await policies.put('shared', { sharedWith: ['shop'], secret: ['pin', '!TOKEN_TTL'] })).meta.token ?? '';
   const reader = client(viewer);
   const policyOf = await readPolicies(reader, { minVersion });
-  const changes = ['API_TOKEN', 'TOKEN_TTL', 'broker', 'pin', 'url'].map((key) => ({ op: 'delete', key }));
-  expect([policyOf('shared'), ...(await reachLines(reader, policyOf, { namespace: 'shop', changes }, {}))]).toEqual([
+  const preview = async (keys: readonly string[]) =>
+    previewLines(
+      await readPreview(reader, {}, policyOf, { namespace: 'shop', operations: keys.map((key) => ({ op: 'put', key, value: 'x' })) }),
+    );
+  expect([policyOf('shared'), ...(await preview(['API_TOKEN', 'TOKEN_TTL', 'broker', 'pin', 'url']))]).toEqual([
     undefined,
-    'API_TOKEN then inherits from shared',
-    'TOKEN_TTL then inherits from shared: "60"',
-    `broker then inherits from shared: "${NOW}"`,
-    'pin then inherits from shared',
-    'url then inherits from shared',
-  ]);
-  expect(await reachLines(reader, policyOf, { namespace: 'shop', changes: [{ op: 'put', key: 'pin' }] }, {})).toEqual([
-    'pin overrides a secret of shared, but is not marked as secret here',
+    'Resolved in shop',
+    '  ~ API_TOKEN (text, shared -> own): ********',
+    '  ~ TOKEN_TTL (text, shared -> own): "60" -> "x"',
+    `  ~ broker (text, shared -> own): "${NOW}" -> "x"`,
+    '  ~ pin (text, shared -> own): ********',
+    '  ~ url (text, shared -> own): ********',
+    ...['API_TOKEN', 'pin', 'url'].map((key) => `${key} overrides a secret of shared, but is not marked as secret here`),
   ]);
 });
 

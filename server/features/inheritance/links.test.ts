@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { Policy } from '../../../lib/contract/schemas/policies.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { client, keyOf } = linksFixture();
+const { bed, client, keyOf } = linksFixture();
 const SHARED = { sharedWith: ['shop', 'search'] };
 const LINKED = { inherits: ['shared'] };
 const refusal = (code: string, text: string) => ({ code, message: expect.stringContaining(text) as unknown });
@@ -13,7 +13,6 @@ const save = async (path: string, policy: Policy, more = {}) => client().policie
 test.each<[string, string, Policy, string]>([
   ['without consent', 'other', LINKED, 'is not shared with other'],
   ['to itself', 'shared', { ...SHARED, ...LINKED }, 'cannot inherit from itself'],
-  ['from a namespace that does not exist', 'search', LINKED, 'there is no namespace search'],
   ['for the whole cluster', '', LINKED, 'apply to one namespace'],
 ])('refuses a link %s', async (_, path, policy, text) => {
   await expect(save(path, policy)).rejects.toMatchObject(refusal('link-conflict', text));
@@ -94,7 +93,7 @@ test('under review, a link that alters values is an emergency, and one that alte
   await client().config.put('search', 'broker', { value: 'amqp://one' });
   await save('shared', { ...SHARED, review, emergency: false });
   for (const path of ['shop', 'search']) await save(path, { review });
-  expect((await save('search', { ...LINKED, review })).data.links).toEqual({ altered: [], count: 0, emergency: false });
+  expect((await save('search', { ...LINKED, review })).data.links).toMatchObject({ altered: [], count: 0, emergency: false });
   expect((await save('shop', { ...LINKED, review }, { dryRun: true })).data.links).toMatchObject({ altered: ['broker'], emergency: true });
   for (const policy of [{ ...LINKED, review }, LINKED])
     await expect(save('shop', policy)).rejects.toMatchObject({ code: 'emergency-required' });
@@ -125,4 +124,89 @@ test('linking names the clients that would not see inherited values, and the rea
   await expect.poll(() => modern.entry('broker')?.value).toBe('amqp://one');
   const owner = client(await keyOf({ role: 'viewer', scope: ['shared'] }));
   expect((await owner.inheritance.reach('shared')).data).toEqual({ consumers: [], hidden: { namespaces: 2, instances: 1 }, missing: [] });
+});
+
+test('linking creates a namespace that does not exist, if the caller administers it', async () => {
+  const { namespaces } = client();
+  await save('base', { sharedWith: ['search'] });
+  const linked = { inherits: ['shared', 'base'] };
+  const owner = client(await keyOf({ role: 'admin', scope: ['search'] }));
+  await expect(owner.policies.put('search', linked)).rejects.toMatchObject(refusal('link-conflict', 'there is no namespace base'));
+  expect((await save('search', linked, { dryRun: true })).data.warnings).toContainEqual(
+    expect.stringContaining('creates the empty namespace search'),
+  );
+  await expect(namespaces.get('search')).rejects.toMatchObject({ code: 'namespace-not-found' });
+  await save('search', linked);
+  expect([(await client().subscribe('search')).get('broker'), (await namespaces.get('base')).data.entries]).toEqual(['amqp://one', 0]);
+});
+
+test('an override without a type gets the inherited one, also at a node that has yet to learn of the link', async () => {
+  const { config, changeRequests } = client();
+  for (const key of ['a', 'b', 'c', 'd']) await config.put('shared', key, { value: '1', type: 'number' });
+  const late = bed().apis.cluster.engine('n3');
+  late.holdApply(true);
+  await save('shop', LINKED);
+  const written = client(undefined, 2).config.put('shop', 'a', { value: '2' });
+  let isDone = false;
+  void written.finally(() => (isDone = true));
+  await expect.poll(() => isDone || late.waiters() > 0).toBe(true);
+  late.holdApply(false);
+  expect((await written).data.type).toBe('number');
+
+  await expect(config.put('shop', 'b', { value: '2OO' })).rejects.toMatchObject({ code: 'invalid-value' });
+  expect((await config.dryRun('shop', 'b', { value: '2' })).data).toMatchObject({
+    type: 'number',
+    resolved: [{ key: 'b', before: { origin: 'shared', type: 'number' }, after: { origin: 'shop' } }],
+  });
+  const { data } = await changeRequests.create('shop', { title: 'x', operations: [{ op: 'put', key: 'c', value: '2' }] });
+  expect((await changeRequests.get(data)).data.changes).toMatchObject([{ type: 'number' }]);
+  await config.put('shop', 'd', { value: 'many', type: 'text' });
+  expect((await config.put('shop', 'd', { value: 'more' })).data.type).toBe('text');
+});
+
+test('a protected consumer loses many keys only with a confirmation, by its link or by its source', async () => {
+  const { config } = client();
+  const keys = Array.from({ length: 11 }, (_, at) => `k${at}`);
+  await config.batch('shared', { operations: keys.map((key) => ({ op: 'put', key, value: '1' })) });
+  await save('shop', { ...LINKED, protected: true });
+  for (const policy of [{ protected: true }, {}])
+    await expect(save('shop', policy)).rejects.toMatchObject(refusal('confirmation-needed', 'would lose broker, k0'));
+  const deletion = { operations: keys.map((key) => ({ op: 'delete' as const, key })) };
+  await expect(config.batch('shared', deletion)).rejects.toMatchObject(
+    refusal('confirmation-needed', 'shop is protected, and would lose 11'),
+  );
+  await config.put('shop', 'k0', { value: 'own' });
+  await config.dryRunBatch('shared', deletion);
+  expect((await save('shop', {}, { confirm: 'shop' })).data.links).toMatchObject({ lost: 11, protected: true });
+});
+
+test('a comparison has inherited values with their origin if it is asked to, and otherwise names the sources', async () => {
+  const { config, namespaces } = client();
+  await config.put('search', 'broker', { value: 'own' });
+  await save('shared', { ...SHARED, secret: ['broker'] });
+  for (const consumer of ['shop', 'search']) await save(consumer, LINKED);
+  const compare = async (inherited: boolean) =>
+    (await namespaces.compare(['shop', 'search'], { inherited, previews: true, search: 'b' })).data;
+  const inherited = {
+    origin: 'shared',
+    type: 'text',
+    preview: 'amqp://one',
+    secret: true,
+    version: expect.stringMatching(/^g=/) as unknown,
+  };
+  expect((await compare(true)).items).toMatchObject([
+    {
+      state: 'different',
+      cells: [
+        { state: 'missing', inherited },
+        { state: 'present', preview: 'own', inherited },
+      ],
+    },
+  ]);
+  const plain = await compare(false);
+  expect([plain.sources, plain.items[0]?.state, plain.items[0]?.cells[0]?.inherited]).toEqual([
+    [['shared'], ['shared']],
+    'missing',
+    undefined,
+  ]);
 });

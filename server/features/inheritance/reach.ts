@@ -1,4 +1,5 @@
 /** Finds whom a change of a source reaches. */
+import { type LayerEntry, resolveChanges } from '../../../lib/contract/resolution.ts';
 import type { Reach } from '../../../lib/contract/schemas/inheritance.ts';
 import { mayIn } from '../../auth/principal.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
@@ -22,14 +23,23 @@ export async function reachOf(
   if (consumers.length === 0) return { ...read, rendered: undefined, data: reach };
   const keys = new Set(asked ?? (await keysIn(services, call, [source])));
   const { inheriting, missing } = await census.census(call, { namespace: source, id: null });
-  for (const namespace of consumers) {
+  const readable = consumers.filter((namespace) => mayIn(call.principal.grants, 'read', namespace));
+  for (const namespace of consumers.filter((one) => !readable.includes(one)))
+    reach.hidden = { namespaces: reach.hidden.namespaces + 1, instances: reach.hidden.instances + (inheriting.get(namespace) ?? 0) };
+  const links = new Map(readable.map((namespace) => [namespace, rules.sources(namespace)]));
+  // Only a key that another layer has too can be overridden.
+  const rivals = new Map<string, readonly LayerEntry[]>();
+  for (const namespace of new Set([...links].flat(2).filter((layer) => layer !== source)))
+    rivals.set(
+      namespace,
+      (await keysIn(services, call, [namespace])).filter((key) => keys.has(key)).map((key) => ({ namespace, key })),
+    );
+  const puts = Array.from(keys, (key) => ({ op: 'put' as const, entry: { namespace: source, key } }));
+  for (const [namespace, outcome] of resolveChanges({ links, entries: [...rivals.values()].flat() }, puts)) {
+    const contested = new Set([namespace, ...rules.sources(namespace)].flatMap((layer) => rivals.get(layer) ?? []).map(({ key }) => key));
+    const overrides = [...contested].filter((key) => !outcome.at(key).isReplaced);
     const instances = inheriting.get(namespace) ?? 0;
-    if (mayIn(call.principal.grants, 'read', namespace)) {
-      const sources = rules.sources(namespace);
-      const above = await keysIn(services, call, [namespace, ...sources.slice(sources.indexOf(source) + 1)]);
-      const overrides = [...new Set(above.filter((key) => keys.has(key)))];
-      reach.consumers.push({ namespace, instances, overrides, reached: keys.size === 0 || overrides.length < keys.size });
-    } else reach.hidden = { namespaces: reach.hidden.namespaces + 1, instances: reach.hidden.instances + instances };
+    reach.consumers.push({ namespace, instances, overrides, reached: keys.size === 0 || overrides.length < keys.size });
   }
   return { ...read, rendered: undefined, data: { ...reach, missing: [...missing] } };
 }

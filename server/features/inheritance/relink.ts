@@ -1,19 +1,19 @@
 /** Checks a change of the sources of a namespace against the values that exist, and finds what it alters. */
-import { resolveLayers } from '../../../lib/contract/inheritance.ts';
-import { type PolicyContent, reviewInForce, schemasOfKey } from '../../../lib/contract/policy.ts';
+import { type LayerEntry, type ResolvedChange, originChangeOf, resolveIn } from '../../../lib/contract/resolution.ts';
+import { DELETIONS_MAX, isProtectedKey, type PolicyContent, reviewInForce, schemasOfKey } from '../../../lib/contract/policy.ts';
 import { countOf } from '../../../lib/kernel/count-of.ts';
 import { requiredBy } from '../../../lib/contract/required.ts';
 import { isRestricted } from '../../../lib/contract/restricted.ts';
 import { rolloutInForce } from '../../../lib/contract/rollouts.ts';
 import type { LinkChange } from '../../../lib/contract/schemas/policies.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
-import type { Call } from '../../services/call.ts';
+import { mayIn } from '../../auth/principal.ts';
+import type { Call, WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { type Layer, readLayer } from '../../services/lists/read-layer.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
-import type { EntryRow } from '../../state/types.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
 import { schemaErrors } from '../schemas/match.ts';
 import { type LinkEdit, policiesAfter } from './link-rules.ts';
@@ -28,11 +28,8 @@ type Edit = LinkEdit & { readonly before: PolicyContent };
 export interface Relinked {
   readonly links?: LinkChange;
   readonly warnings: readonly string[];
-}
-
-/** Restricted values are not read, so two of them count as different. */
-function isSameValue(a: EntryRow | undefined, b: EntryRow | undefined): boolean {
-  return a?.namespace === b?.namespace || (a?.value !== undefined && a.value === b?.value && a.type === b.type);
+  /** Ends of new links that do not exist yet, and have to be created. */
+  readonly absent?: readonly string[];
 }
 
 /** Describes the first value of a source that the consumer's schemas would not accept; null if there is none. */
@@ -86,9 +83,10 @@ export async function relink(services: RolloutServices, caller: Call, edit: Edit
     layers.set(namespace, (await readLayer(services, call, namespace, { prefix: '', values: true })).data);
   }
   const added = is.filter((source) => !was.includes(source));
-  const absent = added.length === 0 ? undefined : [path, ...added].find((namespace) => layers.get(namespace)?.exists !== true);
-  if (absent !== undefined) throw new ServiceError('link-conflict', `there is no namespace ${absent}: create it first`);
-  const warnings: string[] = [];
+  const absent = added.length === 0 ? [] : [path, ...added].filter((namespace) => layers.get(namespace)?.exists !== true);
+  const refused = absent.find((namespace) => services.settings.strictNamespaces || !mayIn(caller.principal.grants, 'admin', namespace));
+  if (refused !== undefined) throw new ServiceError('link-conflict', `there is no namespace ${refused}: create it first`);
+  const warnings = absent.map((namespace) => `linking creates the empty namespace ${namespace}; links do not apply to those below it`);
   for (const layer of is.flatMap((source) => layers.get(source) ?? [])) {
     const isNew = added.includes(layer.namespace);
     const mismatch = await mismatchOf(services, edit, layer);
@@ -101,18 +99,43 @@ export async function relink(services: RolloutServices, caller: Call, edit: Edit
       );
   }
   if (was.join() === is.join()) return { warnings };
-  const resolved = (sources: readonly string[]): ReadonlyMap<string, EntryRow> =>
-    resolveLayers([...sources, path].map((namespace) => layers.get(namespace)?.rows() ?? []));
-  const [old, next] = [resolved(was), resolved(is)];
-  const altered = [...new Set([...old.keys(), ...next.keys()])].filter((key) => !isSameValue(old.get(key), next.get(key))).toSorted();
-  const lost = altered.find((key) => !next.has(key) && requiredBy(path, policiesAfter(services, edit), key) !== null);
-  if (lost !== undefined) throw new ServiceError('required-key', `${path} would lose the required key ${lost}: first give it an own entry`);
-  const links = { altered: altered.slice(0, LISTED_MAX), count: altered.length, emergency: isEmergency(services, edit, altered) };
-  return { links, warnings: [...warnings, ...(added.length === 0 ? [] : await clientWarnings(services, caller, path))] };
+  const entries = [...layers.values()].flatMap((layer) => layer.rows());
+  const changes = resolveIn(path, { sources: was, entries }, [{ op: 'link', namespace: path, sources: is }])
+    .changes()
+    .filter(({ effect }) => effect !== 'same');
+  const clients = added.length === 0 ? [] : await clientWarnings(services, caller, path);
+  return { links: linkChangeOf(services, edit, changes), warnings: [...warnings, ...clients], absent };
 }
 
-/** @throws ServiceError `emergency-required` */
-export function requireReason(path: string, { links }: Relinked, reason: string | null): void {
+/** @throws ServiceError `required-key`, `link-conflict` */
+function linkChangeOf(services: Services, edit: LinkEdit, changes: readonly ResolvedChange<LayerEntry>[]): LinkChange {
+  const { path } = edit;
+  const policyOf = policiesAfter(services, edit);
+  const altered = changes.map(({ key }) => key);
+  const removed = changes.filter(({ effect }) => effect === 'removed').map(({ key }) => key);
+  const required = removed.find((key) => requiredBy(path, policyOf, key) !== null);
+  if (required !== undefined)
+    throw new ServiceError('required-key', `${path} would lose the required key ${required}: first give it an own entry`);
+  const guarded = removed.filter((key) => [services.rules.policyOf, policyOf].some((state) => isProtectedKey(path, state, key)));
+  return {
+    altered: altered.slice(0, LISTED_MAX),
+    count: altered.length,
+    changes: changes.slice(0, LISTED_MAX).map(originChangeOf),
+    lost: changes.filter(({ before }) => before !== null).length,
+    protected: guarded.length > DELETIONS_MAX || undefined,
+    emergency: isEmergency(services, edit, altered),
+  };
+}
+
+/** @throws ServiceError `confirmation-needed`, `emergency-required` */
+export function requireConsent(call: WriteCall, path: string, { links }: Relinked, reason: string | null): void {
+  if (links?.protected === true && call.write.confirmed !== path) {
+    const removed = (links.changes ?? []).filter(({ after }) => after === null).map(({ key }) => key);
+    throw new ServiceError(
+      'confirmation-needed',
+      `${path} is protected, and would lose ${joinTruncated(removed, NAMED_MAX)}: that needs ?confirm=${encodeURIComponent(path)}; nothing was saved`,
+    );
+  }
   if (links?.emergency !== true || reason !== null) return;
   throw new ServiceError(
     'emergency-required',

@@ -27,6 +27,7 @@ import { ServiceError } from '../../services/errors.ts';
 import { requireCluster, requireNamespace, requireRight } from '../../services/guards.ts';
 import { lintSchemas } from '../schemas/policy-schemas.ts';
 import { changeDocument, readDocument, requireDocuments } from '../../services/rules/documents.ts';
+import { putNamespace } from '../entries/put-namespace.ts';
 import { effectOf } from './effect.ts';
 import { needsServices } from '../rollouts/policy.ts';
 import { type PolicyEdit, weakened } from './weakened.ts';
@@ -34,7 +35,7 @@ import { cancelAutoPublish, releasedRequests } from './cancel-auto-publish.ts';
 import { requiredInForce } from '../../../lib/contract/required.ts';
 import { type Delegations, checkDelegations } from '../inheritance/delegation.ts';
 import { requireSoundLinks } from '../inheritance/link-rules.ts';
-import { type Relinked, relink, requireReason } from '../inheritance/relink.ts';
+import { type Relinked, relink, requireConsent } from '../inheritance/relink.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
 import { requireMayChange } from '../restricted/policy.ts';
 
@@ -202,7 +203,9 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
     edit = judge(services, call, shortage, input, current);
     delegations = checkDelegations(services, call, edit);
     relinked = await relink(services, call, edit);
-    requireReason(path, relinked, input.emergency);
+    requireConsent(call, path, relinked, input.emergency);
+    for (const namespace of relinked.absent ?? [])
+      await putNamespace(services, { ...call, write: { ...call.write, idempotencyKey: null } }, { namespace, body: {} });
     const released = await releasedRequests(services, call, edit);
     await cancelAutoPublish(services, call, path, released);
     stopped.push(...released);

@@ -23,7 +23,13 @@ async function change(
   path: string,
   body: policies.PutPolicyRequest | null,
 ): Promise<Answer> {
-  const input = { path, body, expected: expectedRevision(request), confirmed: query.confirm, emergency: query.emergency };
+  const input = {
+    path,
+    body,
+    expected: expectedRevision(request),
+    confirmed: query.confirm === 'true' || query.confirm === path,
+    emergency: query.emergency,
+  };
   if (query.dryRun) return readAnswer(await dryRunPolicy(api.services, write(), input));
   const result = await putPolicy(api.services, write(), input);
   return wroteAnswer(result, 200, body === null ? null : { etag: `"${result.data.revision}"` });

@@ -81,7 +81,7 @@ async function prepare(
     name.namespace,
     completePlan(rollout, services.rules.rollout(name.namespace, data.keys).plan),
   );
-  const waits = whenApproved === true && approvals.mustWait(data);
+  const waits = whenApproved === true && (await approvals.mustWait(linearizable(call), data));
   return [
     waits ? stepBody(name, iteration, { kind: 'auto-publish', text: '', plan }) : await startBody(services, call, name, iteration, plan),
     plan,

@@ -1,13 +1,13 @@
 /** Enforces the required keys of policies, and reports where they are missing. */
 import type { PolicyOf, PolicyContent } from '../../../lib/contract/policy.ts';
-import { missingKeys, requiredBy, requiredText } from '../../../lib/contract/required.ts';
+import { missingKeys, requiredBy, requiredInConsumerText, requiredText } from '../../../lib/contract/required.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { mayIn } from '../../auth/principal.ts';
 import { keysIn } from '../../services/lists/read-layer.ts';
-import { linearizable } from '../../services/routing/linearizable.ts';
+import { resolveWrite } from '../../services/rules/resolve-write.ts';
 import { scanBelow } from '../entries/scan-below.ts';
 
 const SCAN_MS_MAX = 2000;
@@ -15,38 +15,35 @@ const NAMED_MAX = 10;
 
 type Operations = readonly { readonly op: string; readonly key: string }[];
 
-/** @throws ServiceError `required-key` if an operation deletes one. @param inherited keys that remain, because a source has them */
+/** @throws ServiceError `required-key` if an operation deletes one. @param remains whether a source has the key */
 export function keepRequiredKeys(
   { rules }: Pick<Services, 'rules'>,
   namespace: string,
   operations: Operations,
-  inherited: readonly string[] = [],
+  remains: (key: string) => boolean = () => false,
 ): void {
   for (const [at, { op, key }] of operations.entries()) {
     const path = op === 'delete' ? requiredBy(namespace, rules.policyOf, key) : null;
-    if (path !== null && !inherited.includes(key))
-      throw new ServiceError('required-key', requiredText(path, namespace, key), { operation: at });
+    if (path !== null && !remains(key)) throw new ServiceError('required-key', requiredText(path, namespace, key), { operation: at });
   }
 }
 
-/** Like `keepRequiredKeys`, across links: an inherited key may lose its own entry, and a source keeps what a consumer requires. */
+/**
+ * Like `keepRequiredKeys`, across links: an inherited key may lose its own entry. A source keeps what a consumer requires even while that
+ * overrides it, because the two deletions could otherwise pass at the same time.
+ */
 export async function keepResolvedKeys(services: Services, call: Call, namespace: string, operations: Operations): Promise<void> {
   const { rules } = services;
   const isRequiredIn = (one: string, { op, key }: Operations[number]): boolean =>
     op === 'delete' && requiredBy(one, rules.policyOf, key) !== null;
-  const sources = rules.sources(namespace);
-  const needsSources = sources.length > 0 && operations.some((operation) => isRequiredIn(namespace, operation));
-  keepRequiredKeys(
-    services,
-    namespace,
-    operations,
-    needsSources ? await keysIn(services, 'write' in call ? linearizable(call) : call, sources) : [],
-  );
+  const required = rules.sources(namespace).length === 0 ? [] : operations.filter((operation) => isRequiredIn(namespace, operation));
+  const outcome = required.length === 0 ? null : await resolveWrite(services, call, namespace, { namespace, operations: required });
+  keepRequiredKeys(services, namespace, operations, (key) => outcome !== null && outcome.at(key).after !== null);
   for (const consumer of rules.consumers(namespace)) {
     const at = operations.findIndex((operation) => isRequiredIn(consumer, operation));
     if (at < 0) continue;
     const who = mayIn(call.principal.grants, 'read', consumer) ? consumer : 'a namespace';
-    throw new ServiceError('required-key', `${who} inherits from ${namespace}, and its policy requires ${operations[at]?.key}`, {
+    throw new ServiceError('required-key', requiredInConsumerText(who, namespace, operations[at]?.key ?? ''), {
       operation: at,
     });
   }

@@ -12,17 +12,29 @@ import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { openChangeRequest, type RequestProposal } from '../../../../lib/changes/proposal.ts';
-import type { Kept, Superseding } from './supersede.ts';
+import { type Kept, type Superseding, nameOf } from './supersede.ts';
+import type { WriteOrder } from '../../../../lib/changes/write-order.ts';
+import { COMMENT_CHARS_MAX, type Dependency, dependencyLine } from '../../../../lib/contract/change-requests.ts';
+import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
+import { listsLayers } from '../../inherited.ts';
+import { dryRunPreview } from '../../plan/dry-run.ts';
 
 type Changes = readonly (readonly [namespace: string, operations: readonly BatchOperation[]])[];
-type Opened = RequestReceipt & { readonly kept?: boolean; readonly part?: { readonly index: number; readonly count: number } };
+type Order = WriteOrder['after'] | undefined;
+type Opened = RequestReceipt & {
+  readonly kept?: boolean;
+  readonly waitsFor?: readonly Dependency[];
+  readonly part?: { readonly index: number; readonly count: number };
+};
 
-interface Proposal extends Pick<RequestProposal, 'operations' | 'origin' | 'part'> {
+interface Proposal extends Pick<RequestProposal, 'operations' | 'origin' | 'part' | 'dependsOn'> {
   /** Used without `--message`. */
   readonly title?: string | undefined;
   /** An open request that already has these operations. */
   readonly kept?: Kept | undefined;
 }
+
+const NAMED_MAX = 5;
 
 export function isProposing(run: Run): boolean {
   return (
@@ -33,11 +45,12 @@ export function isProposing(run: Run): boolean {
   );
 }
 
-export function receiptText(run: Run, { namespace, number, state, version, kept, part }: Opened): string {
+export function receiptText(run: Run, { namespace, number, state, version, kept, part, waitsFor }: Opened): string {
   const name = `${namespace} #${number}${part === undefined ? '' : ` (part ${part.index} of ${part.count})`}`;
   if (state === 'published') return `${name}: published, version ${version}\n`;
+  const order = waitsFor === undefined ? '' : `; it waits for ${joinTruncated(waitsFor.map(nameOf), NAMED_MAX)}`;
   const is = kept === true ? 'is still open, with the same changes and its reviews' : 'is open';
-  return `${name}: change request ${is}${flagOption(run, 'whenApproved') ? ', and will be published when approved' : ''}\n`;
+  return `${name}: change request ${is}${flagOption(run, 'whenApproved') ? ', and will be published when approved' : ''}${order}\n`;
 }
 
 /** Whether a request that an earlier run has opened is already on the way that this run asks for. */
@@ -48,7 +61,7 @@ function isUnderWay(run: Run, { whenApproved, rollout }: RequestSummary): boolea
 
 async function open(run: Run, connection: Connection, namespace: string, proposal: Proposal): Promise<Opened> {
   const { client, write } = connection;
-  const { kept, title, operations, origin = 'manual', part } = proposal;
+  const { kept, title, operations, origin = 'manual', part, dependsOn } = proposal;
   const rollout = await rolloutOf(run);
   const [emergency, whenApproved] = [textOption(run, 'emergency'), flagOption(run, 'whenApproved') || rollout !== undefined];
   const publishes = (emergency !== undefined || whenApproved) && (kept === undefined || !isUnderWay(run, kept.request));
@@ -57,7 +70,7 @@ async function open(run: Run, connection: Connection, namespace: string, proposa
   await announceRollout(run, connection, namespace);
   const { receipt, unordered, failure } = await openChangeRequest(
     client,
-    { namespace, operations, message, origin, part, existing: kept?.receipt, publication },
+    { namespace, operations, message, origin, part, dependsOn, existing: kept?.receipt, publication },
     { ...write, confirm: confirmOption(run, namespace) },
   );
   const { number } = receipt;
@@ -100,7 +113,8 @@ export async function propose(
   }
   await allowingReview(run, client.config.dryRunBatch(namespace, { operations: [...operations] }, write));
   await announceRollout(run, connection, namespace);
-  return print(run.io, output, { dryRun: true, namespace }, () => `${namespace}: a change request would be opened\n`);
+  const { data, text } = await dryRunPreview(connection, namespace, operations);
+  return print(run.io, output, { dryRun: true, namespace, ...data }, () => `${namespace}: a change request would be opened\n${text}`);
 }
 
 /** Awaits a dry run. It reports `review-required` only for valid values, which is no error for a command that proposes them. */
@@ -114,25 +128,43 @@ export async function allowingReview(run: Run, dryRun: Promise<unknown>): Promis
 export async function batchesOf(run: Run, changes: Changes): Promise<ReadonlyMap<string, readonly (readonly BatchOperation[])[]>> {
   const batches = new Map(changes.map(([namespace, operations]) => [namespace, inBatches(operations)]));
   const { length } = [...batches.values()].flat();
+  const order = batches.size > 1 ? `, in the order ${joinTruncated([...batches.keys()], NAMED_MAX)}` : '';
   if (length > 0 && (await rolloutOf(run)) !== undefined && length !== 1)
-    throw new UsageError(`a rollout takes one batch in one namespace, but these changes need ${length}: roll them out one at a time`);
+    throw new UsageError(
+      `a rollout takes one batch in one namespace, but these changes need ${length}: roll them out one at a time${order}`,
+    );
   return batches;
+}
+
+/** @throws CommandError if requests have to wait for each other, and cannot */
+export async function requireEnforcedOrder(run: Run, { client, write }: Connection, after: Order): Promise<void> {
+  const [[second, first] = []] = [...(after ?? [])].toSorted(([, a], [, b]) => b.size - a.size);
+  if (second === undefined || first === undefined || !isProposing(run) || textOption(run, 'emergency') !== undefined) return;
+  const steps = `propose the changes of ${joinTruncated([...first], NAMED_MAX)} first, and those of ${second} once they are published`;
+  const lines = Array.from(first, (namespace) => dependencyLine({ namespace, number: 100_000, iteration: 10 }));
+  if ([textOption(run, 'message'), '', ...lines].join('\n').length > COMMENT_CHARS_MAX)
+    throw new CommandError(`a request cannot wait for ${first.size} others: ${steps}`);
+  // A node of version 0.4.0 would publish a request whatever it depends on.
+  const versions = new Set((await client.cluster.status()).data.nodes.flatMap(({ version }) => version ?? []));
+  if (versions.size > 1 || !(await listsLayers(client, second, write)))
+    throw new CommandError(`until all nodes are upgraded, requests cannot wait for each other: ${steps}`);
 }
 
 /**
  * Opens a request for each batch of each namespace. Those that were opened are printed even if a later one fails.
  *
- * @param earlier for `apply`: what has become of the requests of its earlier runs
+ * @param changes in an order that agrees with `after`
  */
 export async function proposeAll(
   run: Run,
   connection: Connection,
   changes: Changes,
-  earlier?: Omit<Superseding, 'overtaken'>,
+  { earlier, after }: { readonly earlier?: Omit<Superseding, 'overtaken'>; readonly after?: Order } = {},
 ): Promise<void> {
   const all = await batchesOf(run, changes);
   const keptIn = groupBy(earlier?.kept ?? [], ({ request }) => request.namespace);
   const requests: Opened[] = [];
+  const lastOf = new Map<string, Opened>();
   const text = (): string => requests.map((one) => receiptText(run, one)).join('') || 'No change request was opened.\n';
   const report = async (): Promise<void> => print(run.io, connection.output, { requests, superseded: earlier?.superseded }, text);
   try {
@@ -143,8 +175,18 @@ export async function proposeAll(
       const count = first + batches.length - 1;
       for (const [at, operations] of batches.entries()) {
         const part = count === 1 ? undefined : { index: first + at, count, follows: at === 0 ? undefined : requests.at(-1)?.number };
-        const opened = await open(run, connection, namespace, { operations, part, kept: kept[at], origin: earlier && 'apply' });
-        requests.push(part === undefined ? opened : { ...opened, part: { index: part.index, count } });
+        // Later parts follow the first one.
+        const dependsOn = [...(at === 0 ? (after?.get(namespace) ?? []) : [])]
+          .flatMap((one) => lastOf.get(one) ?? [])
+          .filter(({ state }) => state !== 'published')
+          .map((one) => ({ namespace: one.namespace, number: one.number, iteration: one.iteration }));
+        const opened = await open(run, connection, namespace, { operations, part, dependsOn, kept: kept[at], origin: earlier && 'apply' });
+        lastOf.set(namespace, opened);
+        requests.push({
+          ...opened,
+          ...(part && { part: { index: part.index, count } }),
+          ...(dependsOn.length > 0 && { waitsFor: dependsOn }),
+        });
       }
     }
   } catch (error) {

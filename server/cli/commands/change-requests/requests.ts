@@ -1,4 +1,6 @@
 /** The `requests` commands that list and change requests. */
+import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
+import { nameOf } from './supersede.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import type { Answer } from '../../../../lib/client/types.ts';
 import type { RequestState } from '../../../../lib/contract/change-requests.ts';
@@ -74,11 +76,12 @@ export function iterationOf(run: Run, { namespace, number, iteration }: ChangeRe
 }
 
 /** Says why approvals alone will not get a request published; null if they will. */
-function obstacleOf({ namespace, number, outOfDate, schemaErrors, status, part }: ChangeRequest): string | null {
+function obstacleOf({ namespace, number, outOfDate, schemaErrors, status, part, waitsFor }: ChangeRequest): string | null {
   const command = (name: string): string => `confman requests ${name} ${namespace} ${number}`;
   if (schemaErrors.length > 0)
     return `cannot be published: a value does not match its schema. It needs "${command('edit')}", and new approvals`;
   if (outOfDate.length > 0) return `cannot be published. ${status} It needs "${command('update')}", and new approvals`;
+  if (waitsFor !== undefined) return `can be published only after ${joinTruncated(waitsFor.map(nameOf), 5)}`;
   return typeof part?.waitsFor === 'number' ? `can be published only after #${part.waitsFor}` : null;
 }
 

@@ -1,5 +1,4 @@
 /** `requests show`: a change request with its diff and its discussion. */
-import { reachLines } from '../../inherited.ts';
 import { policyInForce } from '../../../../lib/contract/policy.ts';
 import { masksAmong, secrecyOf } from '../../../../lib/contract/secrets.ts';
 import { type MaskedPair, maskFields } from '../../../../lib/values/mask-fields.ts';
@@ -12,6 +11,10 @@ import type { Run } from '../../declaration.ts';
 import { readPolicies } from '../../read-policies.ts';
 import { printable } from '../../text-table.ts';
 import { readNamespace } from '../../plan/plan.ts';
+import { isRefusal } from '../../../../lib/changes/validate-batches.ts';
+import type { Connection } from '../../connect.ts';
+import { type Pending, type Written, readPreview } from '../../plan/preview.ts';
+import { previewLines, resolvedData } from '../../plan/show-preview.ts';
 import { requestArguments } from './requests.ts';
 
 type Change = ChangeRequest['changes'][number] & { readonly masked?: boolean; readonly maskedFields?: MaskedPair | undefined };
@@ -65,6 +68,20 @@ function textOf(request: ChangeRequest, reach: readonly string[]): string {
   return `${lines.map(printable).join('\n')}\n`;
 }
 
+/** The changes of a request, after those of the requests that it waits for, as far as the caller may see them. */
+async function pendingOf({ client, read }: Connection, request: ChangeRequest): Promise<Pending> {
+  const writtenBy = ({ namespace, changes }: ChangeRequest): readonly Written[] => changes.map((operation) => ({ namespace, operation }));
+  const earlier: Written[] = [];
+  for (const name of request.waitsFor ?? []) {
+    const first = await client.changeRequests.get(name, { ...read, restricted: 'omit' }).catch((error: unknown) => {
+      if (isRefusal(error)) return null;
+      throw error;
+    });
+    earlier.push(...(first === null ? [] : writtenBy(first.data)));
+  }
+  return { namespace: request.namespace, operations: request.changes, earlier };
+}
+
 export async function show(run: Run, args: readonly string[]): Promise<undefined> {
   const name = requestArguments(args);
   await withClient(run, async (connection) => {
@@ -85,7 +102,8 @@ export async function show(run: Run, args: readonly string[]): Promise<undefined
       return { ...change, value: null, base: null, masked: true, maskedFields: maskedFields ?? undefined };
     };
     const shown = flagOption(run, 'reveal') ? data : { ...data, changes: data.changes.map(mask) };
-    const reach = data.state === 'open' || data.state === 'draft' ? await reachLines(client, policyOf, data, read) : [];
-    await print(run.io, output, shown, () => textOf(shown, reach));
+    const isPending = data.state === 'open' || data.state === 'draft';
+    const preview = await readPreview(client, read, isPending ? policyOf : () => undefined, await pendingOf(connection, data));
+    await print(run.io, output, { ...shown, resolved: resolvedData(preview.rows) }, () => textOf(shown, previewLines(preview)));
   });
 }

@@ -8,6 +8,7 @@ import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { ListRequestsOptions, RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import type { ChangeRequest, RequestReceipt, RequestSummary } from '../../../../lib/contract/schemas/change-requests.ts';
 import type { BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
+import { type WriteOrder, inWaves } from '../../../../lib/changes/write-order.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
@@ -137,22 +138,32 @@ async function supersedeOne(
   }
 }
 
-/** @param batches what the run is about to propose, by namespace */
+/** @param batches what the run is about to propose, by namespace @param after which of them have to wait for others */
 export async function supersede(
   run: Run,
   connection: Connection,
   open: readonly OpenRequest[],
   batches: ReadonlyMap<string, readonly (readonly BatchOperation[])[]>,
+  after?: WriteOrder['after'],
 ): Promise<Superseding> {
   const replaced = open.filter(({ isReplaced }) => isReplaced).map(({ request }) => request);
   const report = (connection.output ?? 'table') === 'table' ? run.io.stdout : run.io.stderr;
   const result = { superseded: [] as RequestReceipt[], kept: [] as Kept[], overtaken: undefined as RequestSummary | undefined };
-  await mapConcurrently([...groupBy(replaced, ({ namespace }) => namespace)], NAMESPACES_AT_ONCE, async ([namespace, requests]) => {
+  const requestsIn = groupBy(replaced, ({ namespace }) => namespace);
+  /** The last request of each namespace whose requests are all kept. */
+  const settled = new Map<string, RequestSummary>();
+  const waitsRightly = ({ namespace, waitsFor = [] }: RequestSummary): boolean =>
+    waitsFor.length === (after?.get(namespace)?.size ?? 0) &&
+    waitsFor.every((one) => {
+      const first = after?.get(namespace)?.has(one.namespace) === true ? settled.get(one.namespace) : undefined;
+      return first?.number === one.number && first.iteration === one.iteration;
+    });
+  const supersedeIn = async (namespace: string): Promise<void> => {
     const wanted = batches.get(namespace) ?? [];
     const kept: Kept[] = [];
-    for (const request of requests) {
-      const batch = isInPlace(request, kept.at(-1)?.request, wanted.length - kept.length - 1) ? wanted[kept.length] : undefined;
-      const receipt = await supersedeOne(run, connection, request, batch);
+    for (const request of requestsIn.get(namespace) ?? []) {
+      const fits = isInPlace(request, kept.at(-1)?.request, wanted.length - kept.length - 1) && (kept.length > 0 || waitsRightly(request));
+      const receipt = await supersedeOne(run, connection, request, fits ? wanted[kept.length] : undefined);
       if (receipt === null) {
         result.overtaken = request;
         return;
@@ -164,6 +175,11 @@ export async function supersede(
       }
     }
     result.kept.push(...kept);
-  });
+    const last = kept[wanted.length - 1];
+    if (last !== undefined) settled.set(namespace, last.request);
+  };
+  // After a publication the run plans again, and may then keep the requests that have waited for it.
+  for (const wave of inWaves([...requestsIn.keys()], after))
+    if (result.overtaken === undefined) await mapConcurrently(wave, NAMESPACES_AT_ONCE, supersedeIn);
   return result;
 }

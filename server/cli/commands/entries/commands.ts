@@ -163,6 +163,7 @@ export const environmentCommands: readonly Declaration[] = [
     kind: 'read',
     options: [
       ['--all', 'also show equal entries'],
+      ['--own', 'compare own entries, without inherited values'],
       exitCodeOption,
       ['--bring', 'the same as the command promote'],
       confirmOption,
@@ -176,7 +177,7 @@ export const environmentCommands: readonly Declaration[] = [
   {
     usage: 'promote <from> <to> [keys...]',
     description:
-      'copy differences to another namespace atomically; deletions, secrets and environment-specific keys only if they are named',
+      'copy differences to another namespace atomically; deletions, secrets, inherited and environment-specific keys only if they are named',
     section: 'Environments and policies',
     kind: 'read',
     options: [dryRunOption, confirmOption, messageOption, yesOption, ...proposeOptions],

@@ -1,10 +1,21 @@
 import { compareEntries } from '../../../../lib/changes/compare.ts';
-import type { Compared } from '../../../../lib/changes/compare.ts';
+import { resolvedEntries } from '../../../../lib/changes/resolved-entries.ts';
+import { countOf } from '../../../../lib/kernel/count-of.ts';
+import { readLayers, resolvedEntry } from '../../inherited.ts';
+import { dryRunPreview } from '../../plan/dry-run.ts';
+import type { Compared, ComparedEntry } from '../../../../lib/changes/compare.ts';
 import { policyInForce } from '../../../../lib/contract/policy.ts';
 import { BATCH_OPERATIONS_MAX } from '../../../../lib/contract/schemas/common.ts';
 import { operationOf } from '../../../../lib/changes/operation.ts';
-import { type ComparedRow, comparedRows, isDifference, promotionEdits, skipReason } from '../../../../lib/changes/promotion.ts';
-import { confirmOption, flagOption, keyArgument, namespaceArgument, textOption, warnOfOptions } from '../../arguments.ts';
+import {
+  type ComparedRow,
+  comparedRows,
+  isDifference,
+  isPromotable,
+  promotionEdits,
+  skipReason,
+} from '../../../../lib/changes/promotion.ts';
+import { confirmOption, flagOption, keyArgument, namespaceArgument, refuseOptions, textOption, warnOfOptions } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
 import { confirm, print } from '../../print.ts';
@@ -17,11 +28,13 @@ import { readPolicies } from '../../read-policies.ts';
 import { RESTRICTED } from '../../restricted.ts';
 
 const VALUE_CHARS = 40;
+const NAMED_ONLY = { secret: 'secrets are', inherited: 'keys that either side inherits are' };
 
 /** Compares two namespaces. Environment-specific values are no drift. */
 export async function diffEnv(run: Run, args: readonly string[]): Promise<number | undefined> {
   if (flagOption(run, 'bring')) {
     await warnOfOptions(run, ['all', 'exitCode'], 'with --bring');
+    refuseOptions(run, ['own'], 'cannot be combined with --bring, which has to see what it overrides');
     return promote(run, args);
   }
   await warnOfOptions(run, ['message', 'yes', 'confirm', 'propose', 'whenApproved', 'emergency', 'rollout'], 'without --bring');
@@ -34,12 +47,19 @@ export async function diffEnv(run: Run, args: readonly string[]): Promise<number
   });
 }
 
-/** Copies differences to the second namespace. Deletions, secrets and environment-specific values are included only if they are named. */
+/** Copies differences to the second namespace. Deletions, secrets, inherited and environment-specific values are included only if they are named. */
 export async function promote(run: Run, args: readonly string[]): Promise<undefined> {
   const hasKeys = args.length > 2;
   await withComparison(run, args, async (connection, from, to, rows) => {
-    const skipped = hasKeys ? [] : rows.filter((row) => skipReason(row) === 'secret').map(({ key }) => key);
-    if (skipped.length > 0) await run.io.stderr.write(`confman: secrets are promoted only when named; skipped: ${skipped.join(', ')}\n`);
+    for (const [reason, what] of hasKeys ? [] : Object.entries(NAMED_ONLY)) {
+      const skipped = rows.filter((row) => skipReason(row) === reason).map(({ key }) => printable(key));
+      if (skipped.length > 0) await run.io.stderr.write(`confman: ${what} promoted only when named; skipped: ${skipped.join(', ')}\n`);
+    }
+    const stuck = hasKeys ? rows.find((row) => row.state !== 'same' && !isPromotable(row)) : undefined;
+    if (stuck !== undefined)
+      throw new CommandError(
+        `${to} inherits ${printable(stuck.key)} from ${stuck.right?.origin}, so it can be deleted only there; nothing was changed`,
+      );
     await bring(
       run,
       connection,
@@ -59,7 +79,7 @@ async function withComparison<T>(
   const keys = keyTexts.map(keyArgument);
   if (from === to) throw new UsageError('name two different namespaces');
   return withClient(run, async (connection) => {
-    const rows = await compare(connection, from, to);
+    const rows = await compare(connection, from, to, flagOption(run, 'own'));
     const unknown = keys.find((key) => !rows.some((row) => row.key === key));
     if (unknown !== undefined) throw new CommandError(`neither ${from} nor ${to} has the key ${unknown}`, EXIT.notFound);
     return work(connection, from, to, keys.length === 0 ? rows : rows.filter(({ key }) => keys.includes(key)));
@@ -73,26 +93,33 @@ function tableOf(from: string, to: string, rows: readonly ComparedRow[]): Table 
   };
 }
 
-async function compare({ client, read }: Connection, from: string, to: string): Promise<readonly ComparedRow[]> {
+async function compare({ client, read }: Connection, from: string, to: string, isOwnOnly: boolean): Promise<readonly ComparedRow[]> {
   const everything = { ...read, values: true, limit: 1000, restricted: 'omit' } as const;
-  const [left, right, policyOf] = await Promise.all([
-    client.config.list(from, everything).all(),
-    client.config.list(to, everything).all(),
-    readPolicies(client, read),
-  ]);
+  const policyOf = await readPolicies(client, read);
+  const entriesOf = async (namespace: string): Promise<readonly ComparedEntry[]> =>
+    isOwnOnly || policyOf(namespace)?.inherits === undefined
+      ? client.config.list(namespace, everything).all()
+      : resolvedEntries(namespace, await readLayers(client, namespace, everything));
+  const [left, right] = await Promise.all([entriesOf(from), entriesOf(to)]);
   return comparedRows(compareEntries(left, right), policyInForce(from, policyOf), policyInForce(to, policyOf));
 }
 
-/** Reads the value that a row promotes, if it is restricted. */
-async function revealed(client: Connection['client'], from: string, row: ComparedRow): Promise<ComparedRow> {
-  if (row.left?.restricted !== true) return row;
-  const { value } = (await client.config.getRevision(from, row.key, row.left.revision)).data;
-  return value === null ? row : { ...row, left: { ...row.left, value, restricted: false } };
+/** Reads the value that a row promotes, if it is restricted. A link grants no history, so an inherited one has to be unchanged. */
+async function revealed({ client, read }: Connection, from: string, row: ComparedRow): Promise<ComparedRow> {
+  const { key, left } = row;
+  if (left?.restricted !== true) return row;
+  const entry =
+    left.origin === undefined
+      ? (await client.config.getRevision(from, key, left.revision)).data
+      : await resolvedEntry(client, from, key, read);
+  if (entry?.version !== left.version && left.origin !== undefined)
+    throw new CommandError(`${printable(key)} has changed since the comparison: run the command again`, EXIT.conflict);
+  return typeof entry?.value === 'string' ? { ...row, left: { ...left, value: entry.value, restricted: false } } : row;
 }
 
 async function bring(run: Run, connection: Connection, from: string, to: string, rows: readonly ComparedRow[]): Promise<void> {
   const { client, write, output } = connection;
-  const operations = promotionEdits(to, await Promise.all(rows.map(async (row) => revealed(client, from, row)))).map(operationOf);
+  const operations = promotionEdits(to, await Promise.all(rows.map(async (row) => revealed(connection, from, row)))).map(operationOf);
   if (operations.length === 0) {
     await run.io.stderr.write(`confman: nothing to promote from ${from} to ${to}\n`);
     return;
@@ -101,27 +128,46 @@ async function bring(run: Run, connection: Connection, from: string, to: string,
     throw new CommandError(`${operations.length} keys differ, and one change takes ${BATCH_OPERATIONS_MAX}: name the keys, in parts`);
   const body = { operations, message: textOption(run, 'message') ?? `From ${from}` };
   const options = { ...write, confirm: confirmOption(run, to) };
+  // A secret of the other environment stays masked here.
+  const written = operations.map((one) => ({ ...one, secret: rows.some(({ key, secret }) => secret && key === one.key) || undefined }));
+  const { text } = await dryRunPreview(connection, to, written);
   if (flagOption(run, 'dryRun')) {
     await print(run.io, output, rows.map(told), () => tableOf(from, to, rows));
+    await ((output ?? 'table') === 'table' ? run.io.stdout : run.io.stderr).write(text);
     await allowingReview(run, client.config.dryRunBatch(to, body, options));
     return;
   }
-  const list = rows.map(
-    ({ key, left, right }) =>
-      `  ${left === null ? '-' : right === null ? '+' : '~'} ${printable(key)}${left === null ? ' (deleted)' : ''}\n`,
-  );
-  if (!flagOption(run, 'yes') && !(await confirm(run.io, `Change these keys of ${to}?\n${list.join('')}`)))
+  const list =
+    rows
+      .map(
+        ({ key, left, right }) =>
+          `  ${left === null ? '-' : right === null ? '+' : '~'} ${printable(key)}${left === null ? ' (deleted)' : ''}\n`,
+      )
+      .join('') + text;
+  if (!flagOption(run, 'yes') && !(await confirm(run.io, `Change these keys of ${to}?\n${list}`)))
     throw new CommandError(run.io.stdin.isTerminal ? 'nothing was changed' : 'without a terminal, promoting needs --yes');
   if (isProposing(run)) return propose(run, connection, to, operations, body.message);
   const { data } = await client.config.batch(to, body, options);
-  await print(run.io, output, data, () => `${to}: ${data.changes.length} keys as in ${from}, version ${data.version}\n${list.join('')}`);
+  await print(
+    run.io,
+    output,
+    data,
+    () => `${to}: ${countOf(data.changes.length, 'key')} promoted from ${from}, version ${data.version}\n${list}`,
+  );
 }
 
 function told({ key, state, own, left, right, renamed }: ComparedRow): unknown {
   const about = (one: Compared | null): unknown =>
     one === null
       ? null
-      : { type: one.type, revision: one.revision, version: one.version, updatedAt: one.updatedAt, updatedBy: one.updatedBy };
+      : {
+          type: one.type,
+          revision: one.revision,
+          version: one.version,
+          updatedAt: one.updatedAt,
+          updatedBy: one.updatedBy,
+          origin: one.origin,
+        };
   return { key, state, own, renamed, from: about(left), to: about(right) };
 }
 
@@ -140,6 +186,6 @@ function words({ state, own, renamed }: ComparedRow, to: string): string {
 
 function side({ secret }: ComparedRow, one: Compared | null): string {
   if (one === null) return '';
-  if (one.restricted === true) return RESTRICTED;
-  return secret ? '********' : preview(one.value, VALUE_CHARS);
+  const value = one.restricted === true ? RESTRICTED : secret ? '********' : preview(one.value, VALUE_CHARS);
+  return one.origin === undefined ? value : `${value} (from ${one.origin})`;
 }

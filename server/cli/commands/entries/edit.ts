@@ -4,8 +4,8 @@ import { editorOf, inEditor } from '../../editor.ts';
 import { print } from '../../print.ts';
 import { warnOfAmbiguity } from './warn-of-ambiguity.ts';
 import { withClient } from '../../with-client.ts';
-import type { EntryType } from '../../../../lib/contract/model.ts';
-import type { FullEntry } from '../../../../lib/client/resources/config.ts';
+import { resolvedEntry } from '../../inherited.ts';
+import type { Entry, EntryType } from '../../../../lib/contract/model.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { isProposing, propose } from '../change-requests/propose.ts';
@@ -16,33 +16,31 @@ export async function edit(run: Run, [namespaceText, keyText]: readonly string[]
   editorOf(run);
   await withClient(run, async (connection) => {
     const entry = await readEntry(connection, namespace, key);
-    await inEditor(run, key, entry ?? { value: '' }, async (value) => store(run, connection, namespace, key, entry, value));
+    await inEditor(run, key, { value: entry?.value ?? '', type: entry?.type }, async (value) =>
+      store(run, connection, namespace, key, entry, value),
+    );
   });
 }
 
-async function readEntry({ client, read }: Connection, namespace: string, key: string): Promise<FullEntry | null> {
+/** The own entry, or else the inherited one. */
+async function readEntry({ client, read }: Connection, namespace: string, key: string): Promise<Entry | null> {
   try {
     return (await client.config.get(namespace, key, read)).data;
   } catch (error) {
-    if (isConfmanError(error, 'entry-not-found') || isConfmanError(error, 'namespace-not-found')) return null;
+    if (isConfmanError(error, 'entry-not-found')) return (await resolvedEntry(client, namespace, key, read)) ?? null;
+    if (isConfmanError(error, 'namespace-not-found')) return null;
     throw error;
   }
 }
 
-async function store(
-  run: Run,
-  connection: Connection,
-  namespace: string,
-  key: string,
-  entry: FullEntry | null,
-  value: string,
-): Promise<void> {
+async function store(run: Run, connection: Connection, namespace: string, key: string, entry: Entry | null, value: string): Promise<void> {
   const type = textOption(run, 'type') as EntryType | undefined;
-  if (entry !== null && value === entry.value && (type === undefined || type === entry.type)) {
+  if (value === (entry?.value ?? '') && (type === undefined || entry === null || type === entry.type)) {
     await run.io.stderr.write('confman: nothing was changed\n');
     return;
   }
-  const condition = entry === null ? { ifNoneMatch: '*' as const } : { ifMatch: entry.version };
+  const isOwn = entry?.namespace === namespace;
+  const condition = isOwn ? { ifMatch: entry.version } : { ifNoneMatch: '*' as const };
   if (isProposing(run)) return propose(run, connection, namespace, [{ op: 'put', key, value, type, ...condition }]);
   const { client, write, output } = connection;
   const { data } = await client.config.put(
@@ -52,10 +50,11 @@ async function store(
     { ...write, ...condition },
   );
   if (data.type === 'yaml') await warnOfAmbiguity(run, connection, namespace, key, value);
+  const note = entry === null || isOwn ? '' : `; it overrides the value of ${entry.namespace}`;
   await print(
     run.io,
     output,
     data,
-    () => `${namespace} ${key}: ${data.created ? 'created' : 'changed'}, revision ${data.revision}, version ${data.version}\n`,
+    () => `${namespace} ${key}: ${data.created ? 'created' : 'changed'}, revision ${data.revision}, version ${data.version}${note}\n`,
   );
 }

@@ -1,6 +1,6 @@
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { Entry } from '../../../../lib/contract/model.ts';
-import { readLayers } from '../../inherited.ts';
+import { resolvedEntry } from '../../inherited.ts';
 import { flagOption, keyArgument, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
 import { CommandError, EXIT } from '../../exit.ts';
 import { print } from '../../print.ts';
@@ -15,7 +15,7 @@ export async function get(run: Run, [namespaceText, keyText]: readonly string[])
   await withClient(run, async ({ client, read, output }) => {
     const orInherited = async (error: unknown): Promise<{ readonly data: Entry }> => {
       const mayInherit = isConfmanError(error, 'entry-not-found') && !flagOption(run, 'own');
-      const entry = mayInherit ? (await readLayers(client, namespace, { ...read, key })).entries.at(-1) : undefined;
+      const entry = mayInherit ? await resolvedEntry(client, namespace, key, read) : undefined;
       if (entry === undefined) throw error;
       return { data: entry };
     };

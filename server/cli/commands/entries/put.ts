@@ -1,6 +1,8 @@
 import { ConfmanError, isConfmanError } from '../../../../lib/client/errors.ts';
 import { flagOption, keyArgument, namespaceArgument, refuseOptions, readValueFile, textOption, versionOption } from '../../arguments.ts';
 import { UsageError } from '../../exit.ts';
+import { inheritedOrigins } from '../../inherited.ts';
+import { dryRunPreview } from '../../plan/dry-run.ts';
 import { print } from '../../print.ts';
 import { warnOfAmbiguity } from './warn-of-ambiguity.ts';
 import { withClient } from '../../with-client.ts';
@@ -78,11 +80,13 @@ async function store({ run, connection, namespace, key, options }: Target, body:
   const { client, output } = connection;
   if (flagOption(run, 'dryRun') && !isProposing(run)) {
     const { data } = await client.config.dryRun(namespace, key, body, options);
+    const preview = await dryRunPreview(connection, namespace, [{ op: 'put', key, type: data.type, value: body.value }]);
     await print(
       run.io,
       output,
-      data,
-      () => `${namespace} ${key}: would ${data.created ? 'be created' : `become revision ${(data.previousRevision ?? 0) + 1}`}\n`,
+      { ...data, ...preview.data },
+      () =>
+        `${namespace} ${key}: would ${data.created ? 'be created' : `become revision ${(data.previousRevision ?? 0) + 1}`}\n${preview.text}`,
     );
     return;
   }
@@ -100,12 +104,14 @@ async function store({ run, connection, namespace, key, options }: Target, body:
   }
   const { data } = await client.config.put(namespace, key, body, options);
   if (data.type === 'yaml') await warnOfAmbiguity(run, connection, namespace, key, body.value);
+  const origin = data.created && !data.namespaceCreated ? (await inheritedOrigins(connection, namespace, [key])).get(key) : undefined;
+  const note = origin === undefined ? '' : `; it overrides the value of ${origin}`;
   await print(
     run.io,
     output,
     data,
     () =>
-      `${namespace} ${key}: ${data.created ? 'created' : data.revision === data.previousRevision ? 'description changed' : 'changed'}, revision ${data.revision}, version ${data.version}\n`,
+      `${namespace} ${key}: ${data.created ? 'created' : data.revision === data.previousRevision ? 'description changed' : 'changed'}, revision ${data.revision}, version ${data.version}${note}\n`,
   );
 }
 

@@ -1,5 +1,6 @@
 import { confirmOption, flagOption, keyArgument, namespaceArgument, textOption, versionOption, warnOfOptions } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
+import { inheritedOrigins } from '../../inherited.ts';
 import { confirm, print } from '../../print.ts';
 import { withClient } from '../../with-client.ts';
 import type { Connection } from '../../connect.ts';
@@ -43,18 +44,25 @@ async function removeNamespace(run: Run, connection: Connection, namespace: stri
 }
 
 /** Deletes several keys in one batch, so either all of them are deleted or none. */
-async function removeKeys(run: Run, { client, write, output }: Connection, namespace: string, keys: readonly string[]): Promise<void> {
+async function removeKeys(run: Run, connection: Connection, namespace: string, keys: readonly string[]): Promise<void> {
+  const { client, write, output } = connection;
+  const report = async (data: { readonly version: string }): Promise<void> => {
+    const origins = await inheritedOrigins(connection, namespace, keys);
+    const noteOf = (key: string): string => (origins.has(key) ? `; it now inherits from ${origins.get(key)}` : '');
+    await print(run.io, output, data, () =>
+      keys.map((key) => `${namespace} ${key}: deleted, version ${data.version}${noteOf(key)}\n`).join(''),
+    );
+  };
   const [message, ifMatch] = [textOption(run, 'message'), versionOption(run, 'ifMatch')];
   const [first] = keys;
   if (first !== undefined && keys.length === 1 && message === undefined) {
     const { data } = await client.config.delete(namespace, first, { ...write, ifMatch });
-    await print(run.io, output, data, () => `${namespace} ${first}: deleted, version ${data.version}\n`);
-    return;
+    return report(data);
   }
   const { data } = await client.config.batch(
     namespace,
     { operations: keys.map((key) => ({ op: 'delete' as const, key, ifMatch })), message },
     { ...write, confirm: confirmOption(run, namespace) },
   );
-  await print(run.io, output, data, () => keys.map((key) => `${namespace} ${key}: deleted, version ${data.version}\n`).join(''));
+  return report(data);
 }

@@ -1,6 +1,7 @@
 /** Sends a plan to the cluster: as dry runs to validate it, and as writes. */
 import { failedOperationOf, isRefusal, sendAccepted, sendBatch, validateOperations } from '../../../../lib/changes/validate-batches.ts';
 import { inBatches } from '../../../../lib/changes/batches.ts';
+import { inWaves } from '../../../../lib/changes/write-order.ts';
 import { confirmOption, textOption } from '../../arguments.ts';
 import { explain } from '../../exit.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
@@ -24,12 +25,12 @@ export interface ApplyMode {
   readonly split: boolean;
 }
 
-/** Returns the operations of a plan by namespace. */
-export function operationsOf({ changes }: Plan): readonly (readonly [string, readonly BatchOperation[]])[] {
-  return Array.from(
-    groupBy(changes, ({ namespace }) => namespace),
-    ([namespace, members]) => [namespace, members.map(({ operation }) => operation)],
-  );
+/** Returns the operations of a plan by namespace, in an order in which they can be written. */
+export function operationsOf({ changes, after }: Plan): readonly (readonly [string, readonly BatchOperation[]])[] {
+  const members = groupBy(changes, ({ namespace }) => namespace);
+  return inWaves([...members.keys()], after)
+    .flat()
+    .map((namespace) => [namespace, members.get(namespace)?.map(({ operation }) => operation) ?? []]);
 }
 
 function batchOptions(run: Run, { write }: Connection, namespace: string): BatchOptions {
@@ -40,12 +41,22 @@ function batchOptions(run: Run, { write }: Connection, namespace: string): Batch
  * Has the server check permissions, confirmations, sizes, types and schemas. Returns the plan without the changes that it refuses.
  *
  * @param mayPropose whether a required review is only a note. The server reports it after all other errors.
+ * @param isEarly whether a deletion is valid only after other changes. It is validated as a change of the description, which needs the same
+ * permission, version and review
  */
-export async function validatePlan(run: Run, connection: Connection, plan: Plan, mayPropose = false): Promise<Plan> {
+export async function validatePlan(
+  run: Run,
+  connection: Connection,
+  plan: Plan,
+  mayPropose: boolean,
+  isEarly: (change: Change) => boolean,
+): Promise<Plan> {
+  const asked = ({ operation: { key, ifMatch } }: Change): BatchOperation => ({ op: 'describe', key, ifMatch, description: '' });
+  const changesNow = plan.changes.map((change) => (isEarly(change) ? { ...change, operation: asked(change) } : change));
   const refusals = new Map<string, Refusals>();
   const notes = [...plan.notes];
   const outdated = new Set<string>();
-  await mapConcurrently(operationsOf(plan), NAMESPACES_AT_ONCE, async ([namespace, operations]) => {
+  await mapConcurrently(operationsOf({ ...plan, changes: changesNow }), NAMESPACES_AT_ONCE, async ([namespace, operations]) => {
     const found = [...(await validateOperations(connection.client, namespace, operations, batchOptions(run, connection, namespace)))];
     const errors = found.filter(([, { code }]) => !mayPropose || (code !== 'review-required' && code !== 'rollout-required'));
     const need = found.some(([, { code }]) => code === 'rollout-required') ? NEEDS.rollout : NEEDS.review;
@@ -79,22 +90,25 @@ export async function applyPlan(run: Run, connection: Connection, plan: Plan, { 
   const refusals = new Map<string, Refusals>();
   const skipped = new Set<BatchOperation>(plan.changes.map(({ operation }) => operation));
   const written = new Set<string>();
+  const operations = new Map(operationsOf(plan));
+  const write = async (namespace: string): Promise<void> => {
+    if ([...(plan.after?.get(namespace) ?? [])].some((first) => refusals.get(first)?.size !== 0)) return;
+    const found = new Map<string, ConfmanError>();
+    refusals.set(namespace, found);
+    const send = async (batch: readonly BatchOperation[]): Promise<void> => {
+      await sendBatch(connection.client, namespace, batch, batchOptions(run, connection, namespace));
+      written.add(namespace);
+      for (const operation of batch) skipped.delete(operation);
+      progress.advance(batch.length);
+    };
+    for (const batch of inBatches(operations.get(namespace) ?? [])) {
+      const refused = atomic ? await sendWhole(batch, send, split) : await sendAccepted(batch, send);
+      for (const [key, error] of refused) found.set(key, error);
+      if (atomic && found.size > 0) return;
+    }
+  };
   try {
-    await mapConcurrently(operationsOf(plan), NAMESPACES_AT_ONCE, async ([namespace, operations]) => {
-      const found = new Map<string, ConfmanError>();
-      refusals.set(namespace, found);
-      const send = async (batch: readonly BatchOperation[]): Promise<void> => {
-        await sendBatch(connection.client, namespace, batch, batchOptions(run, connection, namespace));
-        written.add(namespace);
-        for (const operation of batch) skipped.delete(operation);
-        progress.advance(batch.length);
-      };
-      for (const batch of inBatches(operations)) {
-        const refused = atomic ? await sendWhole(batch, send, split) : await sendAccepted(batch, send);
-        for (const [key, error] of refused) found.set(key, error);
-        if (atomic && found.size > 0) return;
-      }
-    });
+    for (const wave of inWaves([...operations.keys()], plan.after)) await mapConcurrently(wave, NAMESPACES_AT_ONCE, write);
   } catch (error) {
     await progress.end();
     if (written.size > 0) await run.io.stderr.write(`confman: written before the failure: ${[...written].toSorted().join(', ')}\n`);

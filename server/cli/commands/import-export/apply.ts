@@ -1,5 +1,4 @@
 /** `plan` and `apply`: make the cluster equal to files. */
-import { inheritedKeys, reachLines } from '../../inherited.ts';
 import { resolve } from 'node:path';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import type { RequestReceipt } from '../../../../lib/contract/schemas/change-requests.ts';
@@ -7,22 +6,20 @@ import { inBatches } from '../../../../lib/changes/batches.ts';
 import { flagOption, refuseOptions, textOption } from '../../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
 import { confirm, print } from '../../print.ts';
-import { applyPlan, operationsOf, validatePlan } from './apply-plan.ts';
-import { checkFiles } from './check-files.ts';
-import { validateLocally } from './validate-locally.ts';
-import { readPolicies } from '../../read-policies.ts';
+import { applyPlan, operationsOf } from './apply-plan.ts';
+import { checkPlan } from './check-plan.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { openSource } from './open-source.ts';
 import type { SourceReader } from '../../plan/source.ts';
-import { makePlan, planReads, valueOptions } from '../../plan/plan.ts';
-import { type SavedPlan, outdatedBy, changedSincePlan, readSavedPlan, resumePlan, savePlan } from './saved-plan.ts';
+import { makePlan, valueOptions } from '../../plan/plan.ts';
+import { type SavedPlan, outdatedBy, changedSincePlan, readSavedPlan, resolvesOtherwise, resumePlan, savePlan } from './saved-plan.ts';
 import { countsOf, errorLines, failureCode, planData, planText, readSecrecy } from '../../plan/show-plan.ts';
 import { warnOfPruneOptions } from '../../plan/prune.ts';
 import { withClient } from '../../with-client.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import type { CoveringPlan, Plan } from '../../plan/plan.ts';
-import { batchesOf, isProposing, proposeAll } from '../change-requests/propose.ts';
+import { batchesOf, isProposing, proposeAll, requireEnforcedOrder } from '../change-requests/propose.ts';
 import { type OpenRequest, type Superseding, listOpen, nameOf, noteOf, readOpen, supersede } from '../change-requests/supersede.ts';
 
 /** Options that decide what a plan contains. */
@@ -75,8 +72,8 @@ async function review(
   const found = await readOpen(run, connection, [...listed, ...known], made.coverage);
   const open = found.filter(({ request }) => request.state === 'open');
   const published = found.filter(({ request, isReplaced }) => isReplaced && request.state === 'published');
-  if (saved !== null) plan.refused.push(...found.flatMap((one) => outdatedBy(saved, one)));
-  return { plan: { ...plan, coverage: made.coverage, notes: [...plan.notes, ...open.map(noteOf)] }, open, published };
+  if (saved !== null) plan.refused.push(...found.flatMap((one) => outdatedBy(saved, one)), ...resolvesOtherwise(saved, made));
+  return { plan: { ...made, ...plan, notes: [...plan.notes, ...open.map(noteOf)] }, open, published };
 }
 
 export async function showPlan(run: Run, [path = '']: readonly string[]): Promise<number> {
@@ -112,7 +109,7 @@ export async function apply(run: Run, [path = '']: readonly string[]): Promise<u
   await withClient(run, async (connection) => {
     const { client, output } = connection;
     const { plan, ...earlier } = await prepare(run, connection, planner);
-    if (isProposing(run)) return proposeAll(run, connection, operationsOf(plan), earlier);
+    if (isProposing(run)) return proposeAll(run, connection, operationsOf(plan), { earlier, after: plan.after });
     const secrecy = await readSecrecy(connection, plan);
     const applied = await applyPlan(run, connection, plan, { atomic: true, split: flagOption(run, 'allowSplit') });
     const { token } = client.session.export();
@@ -138,8 +135,9 @@ async function prepare(
       if (saved !== null) plan.refused.push(...published.flatMap((one) => changedSincePlan(saved, one)));
       await failOnErrors(run, plan, 'nothing was applied');
       const batches = await batchesOf(run, isProposing(run) ? operationsOf(plan) : []);
+      await requireEnforcedOrder(run, connection, plan.after);
       await agree(run, connection, plan, saved === null && !flagOption(run, 'yes'), open);
-      const result = await supersede(run, connection, open, batches);
+      const result = await supersede(run, connection, open, batches, plan.after);
       superseded.push(...result.superseded);
       ({ overtaken } = result);
       if (overtaken === undefined) return { plan, superseded, kept: result.kept };
@@ -179,27 +177,13 @@ function plannerOf(run: Run, path: string): Planner {
 }
 
 /** Adds the errors that `apply` would meet. */
-async function checked(run: Run, connection: Connection, plan: Plan, mayPropose: boolean): Promise<Plan> {
+async function checked(run: Run, connection: Connection, plan: CoveringPlan, mayPropose: boolean): Promise<Plan> {
   for (const [path, operations] of flagOption(run, 'allowSplit') ? [] : operationsOf(plan)) {
     const { length } = inBatches(operations);
     const reason = `${operations.length} changes do not fit in one atomic batch (128 changes, 4 MiB): --allow-split writes ${length} batches`;
     if (length > 1) plan.refused.push({ path, reason });
   }
-  const policyOf = await readPolicies(connection.client, planReads(connection));
-  const { client } = connection;
-  const inherited = await inheritedKeys(client, policyOf, plan.namespaces.keys(), planReads(connection));
-  const compared = checkFiles(run, plan, policyOf, inherited);
-  for (const [path, operations] of operationsOf(plan)) {
-    const isUnchecked = flagOption(run, 'readOnly') && policyOf(path)?.sharedWith !== undefined;
-    const notes = [
-      ...(await reachLines(client, policyOf, { namespace: path, changes: operations }, planReads(connection))),
-      ...(isUnchecked ? ['--read-only does not check the schemas and required keys of consumers'] : []),
-    ];
-    compared.notes.push(...notes.map((text) => ({ path, text })));
-  }
-  return flagOption(run, 'readOnly')
-    ? validateLocally(run, compared, policyOf, inherited)
-    : validatePlan(run, connection, compared, mayPropose);
+  return checkPlan(run, connection, plan, flagOption(run, 'readOnly') ? 'local' : mayPropose ? 'propose' : 'server');
 }
 
 async function failOnErrors(run: Run, plan: Plan, message: string): Promise<void> {

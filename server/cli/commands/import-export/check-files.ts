@@ -7,6 +7,7 @@ import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { importShape } from './shape-options.ts';
 import { originOf } from '../../plan/source.ts';
 import type { PolicyOf } from '../../../../lib/contract/policy.ts';
+import type { LayerEntry, Outcome } from '../../../../lib/contract/resolution.ts';
 import type { Run } from '../../declaration.ts';
 import type { Change, Plan } from '../../plan/plan.ts';
 import type { Note } from '../../plan/source.ts';
@@ -25,7 +26,7 @@ function ambiguityOf(change: Change, policyOf: PolicyOf): readonly Note[] {
 }
 
 /** Adds missing required keys, documents that flattening takes out of their schemas, and ambiguous YAML to a plan. */
-export function checkFiles(run: Run, original: Plan, policyOf: PolicyOf, inherited: ReadonlyMap<string, readonly string[]>): Plan {
+export function checkFiles(run: Run, original: Plan, policyOf: PolicyOf, outcomes: ReadonlyMap<string, Outcome<LayerEntry>>): Plan {
   const ambiguous = original.changes.flatMap((change) => ambiguityOf(change, policyOf));
   const plan: Plan = { ...original, refused: [...original.refused], notes: [...original.notes, ...ambiguous] };
   const changesOf = groupBy(plan.changes, ({ namespace }) => namespace);
@@ -36,7 +37,7 @@ export function checkFiles(run: Run, original: Plan, policyOf: PolicyOf, inherit
     for (const { value: key, from } of missingKeys(namespace, policyOf, [
       ...planned.current.keys(),
       ...planned.wanted.keys(),
-      ...(inherited.get(namespace) ?? []),
+      ...(outcomes.get(namespace)?.all() ?? []).filter(({ after }) => after !== null).map((one) => one.key),
     ])) {
       const [path, text] = [`${namespace} ${key}`, `it is missing, and the policy of ${from || 'the cluster'} requires it`];
       if (planned.demands(key)) plan.refused.push({ path, reason: `${text} (required-key)` });

@@ -76,6 +76,7 @@ export const importExportCommands: readonly Declaration[] = [
         'toml',
         'ini',
       ]),
+      ['--resolved', 'with --format: include inherited values, as a program gets them'],
       ['--skip-restricted', 'leave out entries with restricted values, which need the reveal permission'],
       ['--plain', 'with --format json or yaml: a map of keys to values, without types'],
       ['--structured', 'like --plain, but JSON and YAML values stay maps and lists'],

@@ -5,6 +5,9 @@ import { withKeptKeys } from '../../../../lib/values/kept-keys.ts';
 import { dialectOfName } from '../../../../lib/values/shape.ts';
 import { flagOption, namespaceOption, refuseOptions } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
+import { resolvedEntries } from '../../../../lib/changes/resolved-entries.ts';
+import { readLayers } from '../../inherited.ts';
+import { noteInherited } from './left-out.ts';
 import { print } from '../../print.ts';
 import { printable } from '../../text-table.ts';
 import { shapeOption } from './shape-options.ts';
@@ -29,8 +32,16 @@ export async function exportDocument(run: Run, format: ImportFormat, path: strin
   if (path === '-' && (run.flags['output'] ?? format) !== format) throw new UsageError('--output contradicts --format');
   const [file, overwrite] = [resolve(run.io.cwd, path), flagOption(run, 'force')];
   if (path !== '-' && !overwrite && existsSync(file)) throw new UsageError(`${path} exists: name a new file, or use --force`);
-  await withClient(run, async ({ client, read, output }) => {
-    const listed = await client.config.list(namespace, { ...read, ...skipRestricted(run), limit: 1000 }).all();
+  await withClient(run, async (connection) => {
+    const { client, read, output } = connection;
+    const options = { ...read, ...skipRestricted(run), limit: 1000 };
+    const isResolved = flagOption(run, 'resolved');
+    const listed = isResolved
+      ? resolvedEntries(namespace, await readLayers(client, namespace, options))
+      : await client.config.list(namespace, options).all();
+    // The list of layers does not tell an empty namespace from a mistyped one.
+    if (isResolved && listed.length === 0) await client.namespaces.get(namespace, read);
+    if (!isResolved) await noteInherited(run, connection, [namespace]);
     const entries = listed.filter(({ restricted }) => restricted !== true).map((entry) => ({ ...entry, value: entry.value ?? '' }));
     const text = await write(entries);
     const skipped = listed.filter(({ restricted }) => restricted === true).map(({ key }) => ({ namespace, key }));

@@ -5,6 +5,7 @@ import { flagOption, namespaceArgument, refuseOptions, textOption } from '../../
 import { EXIT, UsageError } from '../../exit.ts';
 import { print } from '../../print.ts';
 import { Progress } from '../../progress.ts';
+import { noteInherited } from './left-out.ts';
 import { TreeWriter } from './write-tree.ts';
 import { withClient } from '../../with-client.ts';
 import type { Namespace } from '../../../../lib/contract/model.ts';
@@ -21,7 +22,7 @@ export async function exportTree(run: Run, [directory]: readonly string[]): Prom
   if (format !== undefined) return (await import('./export-document.ts')).exportDocument(run, format, directory ?? '-');
   if (directory === undefined || directory === '-')
     throw new UsageError('name a folder, or print a document with --namespace and --format');
-  refuseOptions(run, ['plain', 'structured', 'unflatten', 'separator', 'lists', 'dialect'], 'works only with --format');
+  refuseOptions(run, ['resolved', 'plain', 'structured', 'unflatten', 'separator', 'lists', 'dialect'], 'works only with --format');
   const root = resolve(run.io.cwd, directory);
   const force = flagOption(run, 'force');
   if (!force && existsSync(root) && readdirSync(root).length > 0)
@@ -54,6 +55,11 @@ export async function exportTree(run: Run, [directory]: readonly string[]): Prom
     }
     writer.finish();
     await progress.end();
+    await noteInherited(
+      run,
+      connection,
+      namespaces.map((one) => one.namespace),
+    );
     await report(run, connection, writer, root);
     return writer.refused.length === 0 ? EXIT.ok : EXIT.other;
   });

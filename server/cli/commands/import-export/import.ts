@@ -3,22 +3,20 @@ import { resolve } from 'node:path';
 import { flagOption, refuseOptions, textOption } from '../../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
 import { confirm, print } from '../../print.ts';
-import { readPolicies } from '../../read-policies.ts';
 import { printable } from '../../text-table.ts';
-import { applyPlan, operationsOf, validatePlan } from './apply-plan.ts';
-import { checkFiles } from './check-files.ts';
+import { applyPlan, operationsOf } from './apply-plan.ts';
+import { checkPlan } from './check-plan.ts';
 import { openSource } from './open-source.ts';
-import { actionOf, keepsValue, makePlan, planReads, valueOptions } from '../../plan/plan.ts';
+import { actionOf, keepsValue, makePlan, valueOptions } from '../../plan/plan.ts';
 import { countsOf, errorLines, failureCode, typeText } from '../../plan/show-plan.ts';
-import { validateLocally } from './validate-locally.ts';
+import { resolvedBlocks, resolvedData } from '../../plan/show-preview.ts';
 import { warnOfPruneOptions } from '../../plan/prune.ts';
 import { withClient } from '../../with-client.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import type { Change, Plan } from '../../plan/plan.ts';
 import type { Origin } from '../../plan/source.ts';
-import { isProposing, proposeAll } from '../change-requests/propose.ts';
-import { inheritedKeys } from '../../inherited.ts';
+import { isProposing, proposeAll, requireEnforcedOrder } from '../change-requests/propose.ts';
 
 const LINES_MAX = 20;
 
@@ -37,21 +35,19 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
   await warnOfPruneOptions(run, 'delete');
   return withClient(run, async (connection) => {
     const made = await makePlan(connection, source, { ...valueOptions(run), strict: false, deletes: deletes ? 'namespaces' : 'none' });
-    const policyOf = await readPolicies(connection.client, planReads(connection));
-    const inherited = await inheritedKeys(connection.client, policyOf, made.namespaces.keys(), planReads(connection));
-    const compared = checkFiles(run, made, policyOf, inherited);
     if (dryRun && (await connection.client.signIn.whoAmI({ ...connection.read, session: false })).data.role === 'viewer') {
-      compared.notes.push({ path, text: 'you may not write, so the changes were validated only against the policies' });
-      return report(run, connection, validateLocally(run, compared, policyOf, inherited));
+      made.notes.push({ path, text: 'you may not write, so the changes were validated only against the policies' });
+      return report(run, connection, await checkPlan(run, connection, made, 'local'));
     }
     // A partial import without a preview meets the same refusals when it writes.
     const previews = dryRun || (run.io.stdin.isTerminal && !flagOption(run, 'yes'));
-    const plan = previews || !partial || isProposing(run) ? await validatePlan(run, connection, compared, isProposing(run)) : compared;
+    const plan = await checkPlan(run, connection, made, isProposing(run) ? 'propose' : previews || !partial ? 'server' : 'none');
     if (dryRun) return report(run, connection, plan);
     if (!partial && plan.refused.length > 0) throw refusal(plan, deletes);
+    await requireEnforcedOrder(run, connection, plan.after);
     await askFirst(run, connection, plan);
     if (isProposing(run)) {
-      await proposeAll(run, connection, operationsOf(plan));
+      await proposeAll(run, connection, operationsOf(plan), { after: plan.after });
       if (plan.refused.length > 0)
         throw new CommandError(`${plan.refused.length} refused, and not proposed\n${shortened(errorLines(plan))}`);
       return EXIT.ok;
@@ -71,14 +67,30 @@ function shortened(lines: readonly string[]): string {
   return [...lines.slice(0, LINES_MAX), ...(lines.length > LINES_MAX ? [`… and ${lines.length - LINES_MAX} more`] : [])].join('\n');
 }
 
-/** Asks for confirmation. Without a terminal and without --yes, an import may only add entries. */
+/** Asks for confirmation. Without a terminal and without --yes, an import may only add entries that replace no inherited value. */
 async function askFirst(run: Run, { endpoints }: Connection, plan: Plan): Promise<void> {
-  const onlyAdds = (change: Change): boolean => change.now === null || (keepsValue(change) && change.now.description === undefined);
+  const overriding = new Set(
+    plan.resolved?.flatMap(({ effect, key, after, namespaces }) =>
+      effect === 'changed' ? (after?.namespace === namespaces[0] ? namespaces : [after?.namespace]).map((one) => `${one} ${key}`) : [],
+    ),
+  );
+  const onlyAdds = (change: Change): boolean =>
+    change.now === null
+      ? !overriding.has(`${change.namespace} ${change.operation.key}`)
+      : keepsValue(change) && change.now.description === undefined;
   const touched = plan.changes.filter((change) => !onlyAdds(change));
   const canAsk = run.io.stdin.isTerminal && run.io.stderr.isTerminal;
   if (plan.changes.length === 0 || flagOption(run, 'yes') || (!canAsk && touched.length === 0)) return;
   const lines = [...touched, ...plan.changes.filter(onlyAdds)].map(changeLine);
-  await run.io.stderr.write(`${shortened(lines)}\n${counts(plan)}${plan.refused.length === 0 ? '' : `, ${plan.refused.length} refused`}\n`);
+  const resolved = resolvedBlocks(plan.resolved ?? [])
+    .flat()
+    .map(printable);
+  await run.io.stderr.write(
+    `${[lines, resolved]
+      .filter(({ length }) => length > 0)
+      .map(shortened)
+      .join('\n')}\n${counts(plan)}${plan.refused.length === 0 ? '' : `, ${plan.refused.length} refused`}\n`,
+  );
   if (!canAsk)
     throw new UsageError(`${touched.length} existing entries would change, and without a terminal this needs --yes; nothing was imported`);
   if (!(await confirm(run.io, `Store this through ${endpoints[0] ?? ''}?`))) throw new CommandError('nothing was imported');
@@ -112,6 +124,7 @@ async function report(run: Run, { client, output }: Connection, plan: Plan): Pro
     added: listed('add'),
     changed: listed('change'),
     deleted: listed('delete'),
+    resolved: resolvedData(plan.resolved),
     equal: plan.equal,
     refused,
     notes,
@@ -123,6 +136,7 @@ async function report(run: Run, { client, output }: Connection, plan: Plan): Pro
     const lines = plan.changes
       .filter(({ now, operation }) => dryRun || (now !== null && operation.op === 'put' && operation.type !== now.type))
       .map(changeLine);
+    if (dryRun) lines.push(...resolvedBlocks(plan.resolved ?? []).flat());
     for (const note of notes) lines.push(`note     ${place(note)}: ${note.text}`);
     for (const one of refused) lines.push(`refused  ${place(one)}: ${one.reason}`);
     lines.push(`${counts(plan)} (${dryRun ? 'would be imported' : 'imported'}), ${refused.length} refused`);

@@ -55,7 +55,7 @@ test('promote leaves detected secrets alone, lists its keys, and copies a descri
   await confman('put prod pool 10 --description Own');
   const { stdout, stderr } = await confman('promote staging prod --yes');
   expect(stderr).toContain('skipped: APP_KEY, DB_LOGIN, DB_PASSWORD');
-  expect(stdout).toMatch(/^prod: 2 keys as in staging, version \S+\n {2}\+ new\n {2}~ pool\n$/);
+  expect(stdout).toMatch(/^prod: 2 keys promoted from staging, version \S+\n {2}\+ new\n {2}~ pool\n$/);
   expect(stored().filter((line) => line.startsWith('prod'))).toEqual(['prod APP_KEY=own', 'prod new=1', 'prod pool=20']);
   expect(JSON.parse((await confman('get prod new -o json')).stdout)).toMatchObject({ description: 'Copied' });
   expect(JSON.parse((await confman('get prod pool -o json')).stdout)).toMatchObject({ description: 'Own' });

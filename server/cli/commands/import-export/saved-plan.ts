@@ -1,4 +1,5 @@
 /** The file of `plan --out`: conditional operations, bound to the cluster that they were planned against. */
+import { hash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import * as z from 'zod';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
@@ -15,12 +16,14 @@ import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { Coverage, SavedCoverage } from '../../plan/coverage.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { readSecrecy } from '../../plan/show-plan.ts';
-import { keepsValue, NAMESPACES_AT_ONCE, planReads, readNamespace } from '../../plan/plan.ts';
+import { keepsValue, NAMESPACES_AT_ONCE, planReads, readLinked, readNamespace } from '../../plan/plan.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import type { Entry } from '../../../../lib/contract/model.ts';
 import type { Session } from '../../../../lib/contract/schemas/access.ts';
 import type { Connection } from '../../connect.ts';
 import type { CoveringPlan, Plan } from '../../plan/plan.ts';
+import type { LinkedEntry } from '../../plan/linked.ts';
+import { outcomesOf } from '../../plan/preview.ts';
 import type { Refused } from '../../plan/source.ts';
 
 const FORMAT = 'confman-plan-2';
@@ -41,6 +44,8 @@ const SavedPlan = z.strictObject({
       masked: z.array(z.string()).optional(),
     }),
   ),
+  /** What keys that change their origin resolve to afterwards: consumer, key and a digest, or null for nothing. */
+  resolved: z.array(z.tuple([NamespaceName, z.string(), z.string().nullable()])).optional(),
   coverage: SavedCoverage.optional(),
   /** The change requests that were open for these keys. */
   requests: z.array(z.strictObject({ namespace: NamespaceName, number: z.int() })).optional(),
@@ -99,16 +104,42 @@ export async function savePlan(connection: Connection, plan: CoveringPlan, open:
     one.deleted = [...(await deletedAmong(connection, one.namespace, one.operations))];
   });
   const requests = open.map(({ namespace, number }) => ({ namespace, number }));
+  const resolved = (plan.resolved ?? [])
+    .filter(({ followsSource }) => !followsSource)
+    .flatMap(({ namespaces: all, key, after }) => all.map((one): [string, string, string | null] => [one, key, digestOf(after)]));
   const saved: SavedPlan = {
     format: FORMAT,
     cluster: await clusterOf(connection),
     unchanged: plan.equal,
     namespaces,
+    // Earlier versions can still apply a plan without it.
+    resolved: resolved.length === 0 ? undefined : resolved,
     coverage: plan.coverage.saved,
     requests,
     seen: await seenRequests(connection),
   };
   replaceFile(file, `${JSON.stringify(saved, null, 2)}\n`);
+}
+
+function digestOf(entry: LinkedEntry | null): string | null {
+  return entry && hash('sha256', JSON.stringify([entry.type, entry.value ?? [entry.namespace, entry.version]]));
+}
+
+/** Returns an error for each key that would no longer resolve as the plan has shown, because a source or a link has changed. */
+export function resolvesOtherwise({ resolved = [] }: SavedPlan, { linked, changes, namespaces }: CoveringPlan): readonly Refused[] {
+  const outcomes = outcomesOf(linked, changes);
+  const isPending = new Set(changes.map(({ operation }) => operation.key));
+  // A namespace that is no longer linked has only what the plan puts there.
+  const ownOf = (namespace: string, key: string): LinkedEntry | null => {
+    const wanted = namespaces.get(namespace)?.wanted.get(key);
+    return wanted === undefined ? null : { ...wanted, namespace };
+  };
+  const afterOf = (namespace: string, key: string): LinkedEntry | null =>
+    outcomes.has(namespace) ? (outcomes.get(namespace)?.at(key).after ?? null) : ownOf(namespace, key);
+  const reason = 'what it inherits has changed since the plan was made: plan again';
+  return resolved
+    .filter(([namespace, key, digest]) => isPending.has(key) && digestOf(afterOf(namespace, key)) !== digest)
+    .map(([namespace, key]) => ({ path: `${namespace} ${key}`, reason, exitCode: EXIT.conflict }));
 }
 
 function isPlan(text: string): boolean {
@@ -154,7 +185,11 @@ export async function resumePlan(connection: Connection, saved: SavedPlan): Prom
     }
   }
   const files = saved.namespaces.map(({ namespace, operations }) => ({ namespace, keys: operations.map(({ key }) => key) }));
-  return { ...plan, coverage: new Coverage(saved.coverage ?? { files, prunes: false, prefix: null, spared: [] }) };
+  return {
+    ...plan,
+    linked: await readLinked(connection, plan),
+    coverage: new Coverage(saved.coverage ?? { files, prunes: false, prefix: null, spared: [] }),
+  };
 }
 
 /** Returns an error for each entry that the plan found unchanged, and that a request of an earlier run has changed since. */

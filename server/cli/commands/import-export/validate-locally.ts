@@ -1,6 +1,13 @@
 /** Validates a plan against the policies without the server's dry runs, which need write permission. It needs no stored value. */
-import { bindingPolicies, DELETIONS_MAX, policyInForce, reviewInForce, schemasOfKey } from '../../../../lib/contract/policy.ts';
-import { requiredBy, requiredText } from '../../../../lib/contract/required.ts';
+import {
+  DELETIONS_MAX,
+  isProtectedKey,
+  isRestrictedKey,
+  policyInForce,
+  reviewInForce,
+  schemasOfKey,
+} from '../../../../lib/contract/policy.ts';
+import { requiredBy, requiredInConsumerText, requiredText } from '../../../../lib/contract/required.ts';
 import { rolloutInForce } from '../../../../lib/contract/rollouts.ts';
 import { isSecretKey } from '../../../../lib/contract/secrets.ts';
 import { matchValues } from '../../../schema-match/match-job.ts';
@@ -12,6 +19,8 @@ import { originOf } from '../../plan/source.ts';
 import { lineFinderIn } from './value-line.ts';
 import type { EntryType } from '../../../../lib/contract/model.ts';
 import type { InForce, PolicyOf, SchemaRule } from '../../../../lib/contract/policy.ts';
+import type { LayerEntry, Outcome } from '../../../../lib/contract/resolution.ts';
+import type { Linked } from '../../plan/linked.ts';
 import type { Run } from '../../declaration.ts';
 import type { Change, Plan } from '../../plan/plan.ts';
 import type { Mismatch } from './plan-errors.ts';
@@ -22,6 +31,7 @@ export const NEEDS = {
   review: 'changes need review: apply them with --propose',
   rollout: 'changes need a rollout: apply them with --rollout',
 };
+const UNCHECKED = 'not validated against the schemas and required keys of the consumers that you cannot read';
 const TOO_SLOW = 'validation takes more than 1 s: simplify the patterns and references of its schema (schema-too-slow)';
 
 /** Returns the errors of a value; null if its validation takes too long. */
@@ -35,25 +45,39 @@ export function validateValue(
   return found === undefined ? null : toSchemaErrors(entry, found, rules);
 }
 
-function errorsOf(change: Change, policyOf: PolicyOf, isInherited: boolean, lineOf: LineOf): readonly Refused[] {
+type Outcomes = ReadonlyMap<string, Outcome<LayerEntry>>;
+
+/** @param consumers those of the namespace that the caller may read */
+function errorsOf(
+  change: Change,
+  policyOf: PolicyOf,
+  outcomes: Outcomes,
+  consumers: readonly string[],
+  lineOf: LineOf,
+): readonly Refused[] {
   const { namespace, operation, now } = change;
   const { key } = operation;
-  const path = operation.op === 'delete' && !isInherited ? requiredBy(namespace, policyOf, key) : null;
-  if (path !== null) return [{ ...originOf(change), reason: `${requiredText(path, namespace, key)} (required-key)` }];
+  const required = (reason: string): readonly Refused[] => [{ ...originOf(change), reason: `${reason} (required-key)` }];
+  if (operation.op === 'delete') {
+    const path = requiredBy(namespace, policyOf, key);
+    if (path !== null && (outcomes.get(namespace)?.at(key).after ?? null) === null) return required(requiredText(path, namespace, key));
+    const consumer = consumers.find((one) => requiredBy(one, policyOf, key) !== null);
+    return consumer === undefined ? [] : required(requiredInConsumerText(consumer, namespace, key));
+  }
   if (operation.op !== 'put') return [];
   const { value, type = now?.type ?? 'text' } = operation;
   const isSecret = isSecretKey(policyInForce(namespace, policyOf), key, value);
-  const errors = validateValue({ key, type, value, isSecret }, schemasOfKey(namespace, policyOf, key));
+  const isOpenIn = (one: string): boolean => !isRestrictedKey(policyInForce(one, policyOf), key);
+  const bound = [namespace, ...(consumers.length > 0 && isOpenIn(namespace) ? consumers.filter(isOpenIn) : [])];
+  const rules = new Map(bound.flatMap((one) => schemasOfKey(one, policyOf, key)).map((rule) => [rule.value, rule]));
+  const errors = validateValue({ key, type, value, isSecret }, [...rules.values()]);
   return errors === null ? [{ ...originOf(change), reason: TOO_SLOW }] : mismatchRefusals(change, errors, lineOf);
 }
 
 /** Names the options without which `apply` would be refused. */
 function needsOf(run: Run, namespace: string, changes: readonly Change[], policyOf: PolicyOf): readonly Note[] {
   const keys = changes.map(({ operation }) => operation.key);
-  const guarded = changes.filter(
-    ({ operation: { op, key } }) =>
-      op === 'delete' && bindingPolicies(namespace, policyOf, key).some(({ value }) => value.protected === true),
-  );
+  const guarded = changes.filter(({ operation: { op, key } }) => op === 'delete' && isProtectedKey(namespace, policyOf, key));
   const texts = [
     ...(reviewInForce(namespace, policyOf, keys).review.length > 0 ? [NEEDS.review] : []),
     ...(rolloutInForce(namespace, policyOf, keys).requiredBy === null ? [] : [NEEDS.rollout]),
@@ -64,14 +88,13 @@ function needsOf(run: Run, namespace: string, changes: readonly Change[], policy
   return texts.map((text) => ({ path: namespace, text }));
 }
 
-/** Returns the plan without the changes that the policies refuse. @param inherited the keys that each consumer inherits */
-export function validateLocally(run: Run, plan: Plan, policyOf: PolicyOf, inherited: ReadonlyMap<string, readonly string[]>): Plan {
-  const offered = new Map([...inherited].map(([namespace, keys]) => [namespace, new Set(keys)]));
+/** Returns the plan without the changes that the policies refuse. */
+export function validateLocally(run: Run, plan: Plan, { policyOf, reach }: Linked, outcomes: Outcomes): Plan {
   const lineOf = lineFinderIn(run.io.cwd);
-  const errors = plan.changes.map((change) =>
-    errorsOf(change, policyOf, offered.get(change.namespace)?.has(change.operation.key) === true, lineOf),
-  );
+  const consumers = new Map(Array.from(reach, ([source, one]) => [source, one.consumers.map(({ namespace }) => namespace)]));
+  const errors = plan.changes.map((change) => errorsOf(change, policyOf, outcomes, consumers.get(change.namespace) ?? [], lineOf));
+  const unchecked = [...reach].filter(([, { hidden }]) => hidden.namespaces > 0).map(([path]) => ({ path, text: UNCHECKED }));
   const changes = plan.changes.filter((_, at) => errors[at]?.length === 0);
   const needs = [...groupBy(changes, ({ namespace }) => namespace)].flatMap(([namespace, own]) => needsOf(run, namespace, own, policyOf));
-  return { ...plan, changes, refused: [...plan.refused, ...errors.flat()], notes: [...plan.notes, ...needs] };
+  return { ...plan, changes, refused: [...plan.refused, ...errors.flat()], notes: [...plan.notes, ...unchecked, ...needs] };
 }

@@ -5,7 +5,7 @@ import type { SchemaCheck } from '../../../../lib/contract/schemas/policies.ts';
 import { flagOption, namespaceArgument } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT } from '../../exit.ts';
-import { inheritedKeys } from '../../inherited.ts';
+import { readLayers } from '../../inherited.ts';
 import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { readPolicies } from '../../read-policies.ts';
@@ -29,9 +29,14 @@ async function checkNamespace({ client, read }: Connection, namespace: string, p
     result.checked += data.checked;
     result.skipped += data.skipped ?? 0;
   }
-  const keys = (await client.config.list(namespace, { ...read, values: false, limit: 1000 }).all()).map(({ key }) => key);
-  const inherited = (await inheritedKeys(client, policyOf, [namespace], read)).get(namespace) ?? [];
-  for (const { value, from } of missingKeys(namespace, policyOf, [...keys, ...inherited]))
+  const options = { ...read, values: false, limit: 1000 };
+  const isLinked = policyOf(namespace)?.inherits !== undefined;
+  const entries = isLinked ? (await readLayers(client, namespace, options)).entries : await client.config.list(namespace, options).all();
+  for (const { value, from } of missingKeys(
+    namespace,
+    policyOf,
+    entries.map(({ key }) => key),
+  ))
     result.items.push({ namespace, key: value, errors: [], requiredBy: from });
   return result;
 }

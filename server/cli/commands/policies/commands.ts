@@ -1,4 +1,4 @@
-import { dryRunOption, messageOption, yesOption } from '../../shared-options.ts';
+import { confirmOption, dryRunOption, messageOption, yesOption } from '../../shared-options.ts';
 import type { Declaration } from '../../declaration.ts';
 
 const emergencyOption = ['--emergency <reason>', 'change inherits although that alters values without review'] as const;
@@ -34,7 +34,8 @@ export const policyCommands: readonly Declaration[] = [
           dryRunOption,
           messageOption,
           emergencyOption,
-          ['-y, --yes', 'save even if the change weakens the policy, or too few users could approve'],
+          confirmOption,
+          ['-y, --yes', 'save even if the change weakens the policy or takes inherited values away, or too few users could approve'],
         ],
         examples: [
           'policy set shop/prod protected=true label=production secret=db/url,pin',
@@ -49,7 +50,7 @@ export const policyCommands: readonly Declaration[] = [
         usage: 'rm <path>',
         description: 'delete the policy of a path',
         kind: 'write',
-        options: [dryRunOption, emergencyOption, yesOption],
+        options: [dryRunOption, emergencyOption, confirmOption, yesOption],
         examples: ['policy rm shop/prod --yes'],
         load: async () => (await import('./policy.ts')).deletePolicy,
       },

@@ -3,10 +3,10 @@ import { matchLines } from '../../../../lib/contract/policy-text.ts';
 import { Policy } from '../../../../lib/contract/schemas/policies.ts';
 import { yamlData } from '../../../../lib/values/yaml-entries.ts';
 import { yamlFault } from '../../../../lib/values/yaml.ts';
-import { flagOption, namespaceArgument, readValueFile, textOption } from '../../arguments.ts';
+import { confirmOption, flagOption, namespaceArgument, readValueFile, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import { confirm, print } from '../../print.ts';
-import { preview } from '../../text-table.ts';
+import { preview, printable } from '../../text-table.ts';
 import { stringify } from '../../yaml.ts';
 import { withClient } from '../../with-client.ts';
 import type { PolicyChange } from '../../../../lib/contract/schemas/policies.ts';
@@ -68,7 +68,7 @@ export async function setPolicy(run: Run, [pathText, ...assignments]: readonly s
     const body = { message: textOption(run, 'message'), ...policy };
     if (!options.dryRun && options.confirm !== true)
       await confirmWeaker(run, (await client.policies.put(path, body, { ...options, dryRun: true })).data, whole !== undefined);
-    const { data } = await client.policies.put(path, body, options);
+    const { data } = await client.policies.put(path, body, { ...options, confirm: confirmOption(run, path) ?? options.confirm });
     await print(run.io, output, data, () => changeText(data, 'saved'));
   });
 }
@@ -76,13 +76,16 @@ export async function setPolicy(run: Run, [pathText, ...assignments]: readonly s
 const indented = (lines: readonly string[]): string => lines.map((line) => `  ${line}\n`).join('');
 
 /** Lists what gets weaker. Warnings have their own heading, because some are about rules that get stricter. */
-const effectText = ({ weaker, warnings = [] }: PolicyChange): string =>
-  indented(weaker) + (warnings.length === 0 ? '' : `warnings:\n${indented(warnings)}`);
+const effectText = ({ weaker, warnings = [], links }: PolicyChange): string =>
+  indented([...weaker, ...((links?.count ?? 0) === 0 ? [] : linkLines(links))]) +
+  (warnings.length === 0 ? '' : `warnings:\n${indented(warnings)}`);
 
 /** Asks on a terminal, and otherwise warns. A file is refused instead, because it drops every field that it omits. */
 async function confirmWeaker({ io }: Run, change: PolicyChange, isFile: boolean): Promise<void> {
-  if (change.weaker.length === 0) return;
-  const warning = `${isFile ? 'the file replaces the whole policy, and weakens it' : 'this weakens the policy'}:\n${effectText(change)}`;
+  const isWeaker = change.weaker.length > 0;
+  if (!isWeaker && (change.links?.lost ?? 0) === 0) return;
+  const what = isWeaker ? (isFile ? 'weakens it' : 'weakens the policy') : 'takes inherited values away';
+  const warning = `${isFile ? 'the file replaces the whole policy, and' : 'this'} ${what}:\n${effectText(change)}`;
   const canAsk = io.stdin.isTerminal && io.stderr.isTerminal;
   if (!canAsk && !isFile) return io.stderr.write(`warning: ${warning}`);
   if (await confirm(io, `${warning}Save it?`)) return;
@@ -98,7 +101,12 @@ export async function deletePolicy(run: Run, [pathText]: readonly string[]): Pro
       const effect = effectText((await client.policies.delete(path, { ...write, dryRun: true })).data);
       if (!(await confirm(run.io, `${effect}Delete the policy of ${pathText}?`))) throw new CommandError('nothing was deleted');
     }
-    const { data } = await client.policies.delete(path, { ...write, dryRun, emergency: textOption(run, 'emergency') });
+    const { data } = await client.policies.delete(path, {
+      ...write,
+      dryRun,
+      confirm: confirmOption(run, path),
+      emergency: textOption(run, 'emergency'),
+    });
     await print(run.io, output, data, () => changeText(data, 'deleted'));
   });
 }
@@ -120,11 +128,20 @@ function changeText({ path, revision, dryRun, version, matches, mismatches, link
 
 function linkLines(links: PolicyChange['links']): readonly string[] {
   if (links === undefined) return [];
-  const { altered, count, emergency } = links;
+  const { altered, count, emergency, changes = [] } = links;
   if (count === 0) return ['no resolved value changes'];
+  const lines = changes.map(({ key, before, after }) => {
+    if (after === null) return `${key} is lost: it came from ${before?.origin}`;
+    return before === null
+      ? `${key} is added from ${after.origin}`
+      : `${key} gets the value of ${after.origin}, instead of ${before.origin}`;
+  });
+  const how = emergency ? ' without review, as an emergency' : '';
+  // Nodes of version 0.4.0 name only the keys.
   return [
-    `resolved values change${emergency ? ' without review, as an emergency' : ''}: ${truncateList(altered, altered.length, count).join(', ')}`,
-  ];
+    `resolved values change${how}:${lines.length === 0 ? ` ${truncateList(altered, altered.length, count).join(', ')}` : ''}`,
+    ...truncateList(lines, lines.length, lines.length && count),
+  ].map(printable);
 }
 
 function mismatchLines(mismatches: PolicyChange['mismatches']): readonly string[] {

@@ -69,13 +69,14 @@ export function variablesOf(
   const values = new Map<string, string>();
   for (const { namespace, entries } of settings) {
     const own = new Map<string, string>();
-    for (const { key, value } of entries.values()) {
+    // Entries come in the order of their layers, of which the later one wins, like a later namespace.
+    for (const { key, value, namespace: layer = namespace } of entries.values()) {
       values.set(key, value);
       if (mapped.has(key) || (only.length > 0 && !only.some((pattern) => pattern.test(key)))) continue;
       const name = variableOf(key, options.prefix, options.keepCase);
-      const other = own.get(name);
-      if (other !== undefined) faults.push(`${namespace}: the keys ${other} and ${key} are both ${name}: name one of them with --map`);
-      own.set(name, key);
+      const other = own.get(`${layer} ${name}`);
+      if (other !== undefined) faults.push(`${layer}: the keys ${other} and ${key} are both ${name}: name one of them with --map`);
+      own.set(`${layer} ${name}`, key);
       if (changesLoading(options.keepCase === true ? name.toUpperCase() : name) && !allowed.some((pattern) => pattern.test(name)))
         leftOut.add(name);
       else found.set(name, { key, value });

@@ -5,6 +5,8 @@ export interface Setting {
   readonly key: string;
   readonly type: EntryType;
   readonly value: string;
+  /** Its origin, which is a source if it is inherited. */
+  readonly namespace?: string | undefined;
 }
 
 export interface NamespaceSettings {

@@ -1,0 +1,92 @@
+/** Reads the linked namespaces that changes concern, each layer once. */
+import type { ConfmanClient } from '../../../lib/client/create-client.ts';
+import { isConfmanError } from '../../../lib/client/errors.ts';
+import type { ReadOptions } from '../../../lib/client/types.ts';
+import type { PolicyOf } from '../../../lib/contract/policy.ts';
+import type { LayerEntry, Layers } from '../../../lib/contract/resolution.ts';
+import type { Reach } from '../../../lib/contract/schemas/inheritance.ts';
+import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
+import { readLayers } from '../inherited.ts';
+
+const AT_ONCE = 16;
+
+/** A stored entry, or without a version a planned one. */
+export interface LinkedEntry extends LayerEntry {
+  readonly version?: string | undefined;
+  /** Whether it is masked, where the caller could not tell: by the hidden policy of a source, or by what a file expands. */
+  readonly secret?: boolean | undefined;
+}
+
+export class Linked {
+  readonly policyOf: PolicyOf;
+  /** The consumers of each source that `readReach` was given. */
+  readonly reach = new Map<string, Reach>();
+  /** The consumers that have been read, with their sources. */
+  readonly links = new Map<string, readonly string[]>();
+  readonly #client: ConfmanClient;
+  readonly #read: ReadOptions;
+  readonly #entries = new Map<string, readonly LinkedEntry[]>();
+
+  constructor(client: ConfmanClient, read: ReadOptions, policyOf: PolicyOf) {
+    this.#client = client;
+    this.#read = { ...read, restricted: 'omit' };
+    this.policyOf = policyOf;
+  }
+
+  get layers(): Layers<LinkedEntry> {
+    return { links: this.links, entries: [...this.#entries.values()].flat() };
+  }
+
+  entriesOf(namespace: string): readonly LinkedEntry[] {
+    return this.#entries.get(namespace) ?? [];
+  }
+
+  /** Whether a namespace is a consumer, or may be a source. */
+  concerns(namespace: string): boolean {
+    const { inherits = [], sharedWith = [] } = this.policyOf(namespace) ?? {};
+    return inherits.length + sharedWith.length > 0;
+  }
+
+  /** Takes own entries that the caller has read, so that the result agrees with the conditions of its writes. */
+  adopt(namespace: string, entries: Iterable<LinkedEntry>): void {
+    if (this.concerns(namespace)) this.#entries.set(namespace, [...entries]);
+  }
+
+  /** Reads those of the namespaces that are consumers, with their sources, which the caller may see only through them. */
+  async readConsumers(namespaces: Iterable<string>): Promise<void> {
+    const claimed = new Set(this.#entries.keys());
+    const reads = [...new Set(namespaces)].flatMap((namespace) => {
+      const sources = this.policyOf(namespace)?.inherits ?? [];
+      if (sources.length === 0 || this.links.has(namespace)) return [];
+      this.links.set(namespace, sources);
+      const unread = [...sources, namespace].filter((layer) => !claimed.has(layer));
+      for (const layer of unread) claimed.add(layer);
+      return unread.length === 0 ? [] : [{ namespace, unread }];
+    });
+    await mapConcurrently(reads, AT_ONCE, async ({ namespace, unread }) => {
+      const entries = groupBy(await this.#readLayers(namespace, unread), (entry) => entry.namespace);
+      for (const layer of unread) this.#entries.set(layer, entries.get(layer) ?? []);
+    });
+  }
+
+  /** Reads the consumers of changed sources, as far as the caller may. */
+  async readReach(namespaces: Iterable<string>): Promise<void> {
+    const sources = [...namespaces].filter((namespace) => this.policyOf(namespace)?.sharedWith !== undefined);
+    await mapConcurrently(sources, AT_ONCE, async (source) => {
+      this.reach.set(source, (await this.#client.inheritance.reach(source, { ...this.#read, keys: [] })).data);
+    });
+    await this.readConsumers([...this.reach.values()].flatMap(({ consumers }) => consumers.map(({ namespace }) => namespace)));
+  }
+
+  async #readLayers(namespace: string, unread: readonly string[]): Promise<readonly LinkedEntry[]> {
+    try {
+      if (unread.every((layer) => layer === namespace))
+        return await this.#client.config.list(namespace, { ...this.#read, limit: 1000 }).all();
+      return (await readLayers(this.#client, namespace, this.#read)).entries;
+    } catch (error) {
+      if (isConfmanError(error, 'namespace-not-found')) return [];
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,183 @@
+/** What changes of entries mean for the namespaces that inherit values: resolved values before and after, and the reach. */
+import type { ConfmanClient } from '../../../lib/client/create-client.ts';
+import type { ReadOptions } from '../../../lib/client/types.ts';
+import type { EntryType } from '../../../lib/contract/model.ts';
+import { type PolicyOf, policyInForce } from '../../../lib/contract/policy.ts';
+import { reachText } from '../../../lib/contract/reach-text.ts';
+import { type LayerChange, type Outcome, type ResolvedChange, resolveChanges } from '../../../lib/contract/resolution.ts';
+import { type Masks, type Secrecy, isMarked, masksAmong, secrecyOf } from '../../../lib/contract/secrets.ts';
+import { countOf } from '../../../lib/kernel/count-of.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
+import { truncateList } from '../../../lib/kernel/truncate.ts';
+import { Linked, type LinkedEntry } from './linked.ts';
+import type { Note } from './source.ts';
+
+const LISTED_MAX = 50;
+const SECRECIES: readonly Secrecy[] = ['whole', 'fields', 'none'];
+
+export interface Written {
+  readonly namespace: string;
+  /** A put without a value is one whose value may not be read. */
+  readonly operation: {
+    readonly op: string;
+    readonly key: string;
+    readonly type?: EntryType | null | undefined;
+    readonly value?: string | null | undefined;
+    /** Masks the new value whatever the policies say. */
+    readonly secret?: boolean | undefined;
+  };
+}
+
+export type EntryChange = Exclude<LayerChange<LinkedEntry>, { readonly op: 'link' }>;
+
+/** A change that involves an inherited value, with the consumers that all get it. An own entry is that of the first one. */
+export interface ResolvedRow extends ResolvedChange<LinkedEntry> {
+  readonly namespaces: readonly string[];
+  readonly secrecy: Secrecy;
+  /** Whether the consumers just get what is put into their source. */
+  readonly followsSource: boolean;
+}
+
+export interface Preview {
+  readonly rows: readonly ResolvedRow[];
+  readonly notes: readonly Note[];
+}
+
+export function layerChanges(linked: Linked, written: readonly Written[]): readonly EntryChange[] {
+  const concerned = written.filter(({ namespace, operation: { op } }) => linked.concerns(namespace) && (op === 'put' || op === 'delete'));
+  const untyped = concerned.some(({ operation: { op, type } }) => op === 'put' && (type ?? null) === null);
+  const now = untyped ? resolveChanges(linked.layers, []) : null;
+  return concerned.map(({ namespace, operation: { op, key, type, value, secret } }) => {
+    if (op === 'delete') return { op, namespace, key };
+    const kept = (): EntryType | undefined =>
+      (now?.get(namespace)?.at(key).before ?? linked.entriesOf(namespace).find((one) => one.key === key))?.type;
+    return { op: 'put', entry: { namespace, key, type: type ?? kept() ?? 'text', value: value ?? undefined, secret } };
+  });
+}
+
+/** The consumers that `linked` has read, before and after the writes. */
+export function outcomesOf(linked: Linked, written: readonly Written[]): ReadonlyMap<string, Outcome<LinkedEntry>> {
+  return resolveChanges(linked.layers, layerChanges(linked, written));
+}
+
+/** An entry is masked as its own namespace masks it. An inherited one is also masked where its consumer would mask it. */
+class Masking {
+  readonly #linked: Linked;
+  readonly #planned: ReadonlyMap<string, readonly LinkedEntry[]>;
+  readonly #masks = new Map<string, Masks>();
+  readonly #known = new Map<string, Secrecy>();
+
+  constructor(linked: Linked, changes: readonly EntryChange[]) {
+    this.#linked = linked;
+    this.#planned = groupBy(
+      changes.flatMap((change) => (change.op === 'put' ? change.entry : [])),
+      ({ namespace }) => namespace,
+    );
+  }
+
+  /** By the patterns of `namespace`, among the entries of `layer`. */
+  #among(namespace: string, layer: string): Masks {
+    const entries = (): readonly LinkedEntry[] => [...this.#linked.entriesOf(layer), ...(this.#planned.get(layer) ?? [])];
+    const name = `${namespace} ${layer}`;
+    const policy = policyInForce(namespace, this.#linked.policyOf);
+    const masks =
+      this.#masks.get(name) ??
+      masksAmong(policy, namespace === layer ? entries() : entries().filter(({ key }) => isMarked(policy, key) === true));
+    this.#masks.set(name, masks);
+    return masks;
+  }
+
+  atOrigin({ namespace, key, value, version, secret }: LinkedEntry): Secrecy {
+    if (secret !== undefined) return secret ? 'whole' : 'none';
+    const name = `${namespace} ${version} ${key}`;
+    const secrecy = this.#known.get(name) ?? secrecyOf(this.#among(namespace, namespace), key, value);
+    this.#known.set(name, secrecy);
+    return secrecy;
+  }
+
+  in(consumer: string, { key, before, after }: ResolvedChange<LinkedEntry>): Secrecy {
+    const found = [before, after].flatMap((entry) => {
+      if (entry === null) return [];
+      const masks = this.#among(consumer, entry.namespace);
+      const isMaskedHere = isMarked(masks, key) ?? masks.containsSecret?.(entry.value ?? '') === true;
+      return isMaskedHere || entry.value === undefined ? 'whole' : this.atOrigin(entry);
+    });
+    return SECRECIES.find((secrecy) => found.includes(secrecy)) ?? 'none';
+  }
+}
+
+function reachNotes(
+  linked: Linked,
+  outcomes: ReadonlyMap<string, Outcome<LinkedEntry>>,
+  source: string,
+  keys: readonly string[],
+): readonly Note[] {
+  const reach = linked.reach.get(source);
+  if (reach === undefined) return [];
+  const consumers = reach.consumers.map((consumer) => {
+    const layers = [...(linked.policyOf(consumer.namespace)?.inherits ?? []), consumer.namespace];
+    const above = layers.slice(layers.indexOf(source) + 1);
+    const overrides = keys.filter((key) => above.includes(outcomes.get(consumer.namespace)?.at(key).after?.namespace ?? ''));
+    return { ...consumer, overrides, reached: overrides.length < keys.length };
+  });
+  const lines = consumers.map(({ namespace, instances, overrides, reached }) => {
+    const own = overrides.length === 0 ? [] : [`overrides ${truncateList(overrides, 5).join(', ')}`];
+    return `${namespace}: ${[...(reached ? [countOf(instances, 'instance')] : []), ...own].join('; ')}`;
+  });
+  const summary = reachText({ ...reach, consumers });
+  return (summary === null ? [] : [summary, ...truncateList(lines, LISTED_MAX)]).map((text) => ({ path: source, text }));
+}
+
+export function previewOf(linked: Linked, written: readonly Written[]): Preview {
+  const changes = layerChanges(linked, written);
+  const outcomes = resolveChanges(linked.layers, changes);
+  const masking = new Masking(linked, changes);
+  const rows = new Map<string, ResolvedRow & { readonly namespaces: string[] }>();
+  const notes: Note[] = [];
+  for (const [consumer, outcome] of [...outcomes].toSorted(([a], [b]) => (a < b ? -1 : 1))) {
+    for (const change of outcome.changes()) {
+      const { key, before, after } = change;
+      const isInherited = (entry: LinkedEntry | null): boolean => entry !== null && entry.namespace !== consumer;
+      if (!isInherited(before) && !isInherited(after)) continue;
+      const secrecy = masking.in(consumer, change);
+      const sides = [before, after].map((entry) => (isInherited(entry) ? entry?.namespace : [entry?.type, entry?.value]));
+      const name = JSON.stringify([key, secrecy, sides]);
+      const followsSource = isInherited(after) && (before === null || before.namespace === after?.namespace);
+      rows.set(name, rows.get(name) ?? { ...change, secrecy, followsSource, namespaces: [] });
+      rows.get(name)?.namespaces.push(consumer);
+      if (
+        before !== null &&
+        after?.namespace === consumer &&
+        masking.atOrigin(before) !== 'none' &&
+        masking.atOrigin({ ...after, secret: undefined }) === 'none'
+      )
+        notes.push({ path: consumer, text: `${key} overrides a secret of ${before.namespace}, but is not marked as secret here` });
+    }
+  }
+  const reach = [...groupBy(written, ({ namespace }) => namespace)].flatMap(([source, own]) =>
+    reachNotes(
+      linked,
+      outcomes,
+      source,
+      own.map(({ operation }) => operation.key),
+    ),
+  );
+  return { rows: [...rows.values()], notes: [...reach, ...notes] };
+}
+
+export interface Pending {
+  readonly namespace: string;
+  readonly operations: readonly Written['operation'][];
+  /** Changes in other namespaces that will have been made by then. */
+  readonly earlier?: readonly Written[] | undefined;
+}
+
+/** Previews operations on one namespace. Without links, that takes no request. */
+export async function readPreview(client: ConfmanClient, read: ReadOptions, policyOf: PolicyOf, pending: Pending): Promise<Preview> {
+  const { namespace, operations, earlier = [] } = pending;
+  const linked = new Linked(client, read, policyOf);
+  await linked.readConsumers([namespace]);
+  await linked.readReach([namespace]);
+  const { rows, notes } = previewOf(linked, [...earlier, ...operations.map((operation) => ({ namespace, operation }))]);
+  return { rows: rows.filter((row) => operations.some(({ key }) => key === row.key)), notes };
+}

@@ -1,0 +1,27 @@
+/** An override that states no type gets that of the inherited entry, as a put keeps the type of an own one. */
+import type { WriteCall } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { overriddenBy } from '../../services/rules/resolve-write.ts';
+import type { PointerTo } from '../../services/write/stages.ts';
+import type { CommandBody, Operation } from '../../state/types.ts';
+import { checkValue } from '../entries/validate-put.ts';
+
+type WriteBody = Extract<CommandBody, { type: 'write' }>;
+
+/** @throws ServiceError `invalid-value` */
+export async function withInheritedTypes(
+  services: Services,
+  call: WriteCall,
+  body: WriteBody,
+  pointerTo: PointerTo = () => '',
+): Promise<WriteBody> {
+  const untyped = body.operations.filter((operation) => operation.op === 'put' && operation.type === null);
+  const overridden = await overriddenBy(services, call, { namespace: body.namespace, operations: untyped });
+  const operations: Operation[] = [];
+  for (const [at, operation] of body.operations.entries()) {
+    const type = overridden.get(operation.key)?.type;
+    if (operation.op === 'put' && type !== undefined) await checkValue(services, type, operation.value, operation.key, pointerTo(at));
+    operations.push(operation.op === 'put' && type !== undefined ? { ...operation, type, validFor: [type] } : operation);
+  }
+  return { ...body, operations };
+}
