@@ -77,6 +77,7 @@ export const LISTED = {
       'server/cli/commands/change-requests/converge-model.test.ts',
       'server/cli/commands/change-requests/converge.test.ts',
       'server/cli/commands/import-export/tree.test.ts',
+      'server/cli/commands/inheritance/model-seeds.test.ts',
       'server/cli/commands/rollouts/rollouts.test.ts',
       'server/cli/help/global-options.test.ts',
       'server/cli/real-api.test.ts',
