@@ -1,12 +1,13 @@
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import * as z from 'zod';
 import { createClient } from './create-client.ts';
-import { systemEnvironment } from './environment.ts';
+import { pause, systemEnvironment } from './environment.ts';
 import { isConfmanError } from './errors.ts';
 import { Session } from './session.ts';
 import { entry, failure } from './testing/samples.ts';
 import { problem, ScriptedServer, versioned } from './testing/scripted-server.ts';
 import type { ConfmanClient } from './create-client.ts';
+import type { Fetch } from './fetch.ts';
 import type { ClientOptions, Notice } from './types.ts';
 
 const history = 'aaaaaaaa.00000001';
@@ -278,6 +279,49 @@ describe('several endpoints', () => {
         text: () => Promise.resolve(''),
       });
     expect((await failure(client({ endpoints: ['https://n1'], fetch }).config.get('app', 'k'))).message).toContain('not encrypted');
+  });
+});
+
+describe('the error of a write', () => {
+  const cut = { handle: (response: { destroy: () => void }) => response.destroy() };
+
+  test.each([1200, 5000, 12_000, 15_000, 30_000])(
+    'is the refusal of a node that waits in vain, with %d ms for the call',
+    async (timeoutMs) => {
+      vi.useFakeTimers();
+      onTestFinished(() => void vi.useRealTimers());
+      const { body } = problem('no-leader');
+      const fetch: Fetch = async (_url, { headers, signal }) => {
+        await pause(systemEnvironment, Number.parseInt(headers['x-confman-max-wait'] ?? '5000') + 20, signal);
+        return new Response(JSON.stringify(body), { status: 503, headers: { 'x-confman-retry-after-ms': '400' } });
+      };
+      const environment = { ...systemEnvironment, now: Date.now, random: () => 0 };
+      const error = failure(client({ fetch, environment }).config.put('app', 'k', { value: '1' }, { timeoutMs }));
+      await vi.runAllTimersAsync();
+      expect(await error).toMatchObject({ code: 'no-leader', outcomeUnknown: false });
+    },
+  );
+
+  test.each([
+    ['write-outcome-unknown', problem('write-outcome-unknown')],
+    ['unreachable', cut],
+    ['unreachable', { status: 504 }],
+  ])('stays %s if later attempts are refused', async (code, first) => {
+    server.script((_, number) => (number === 1 ? first : problem('no-leader')));
+    expect(await failure(client().config.put('app', 'k', { value: '1' }))).toMatchObject({ code, outcomeUnknown: true });
+  });
+
+  test('claims no effect of a dry run, or of a request that was never sent', async () => {
+    server.script(() => cut);
+    const [endpoint] = [other.url, await other.stop()];
+    const errors = [
+      await failure(client().config.dryRun('app', 'k', { value: '1' })),
+      await failure(client({ endpoints: [endpoint] }).config.put('app', 'k', { value: '1' })),
+      await failure(client().config.put('app', 'k', { value: '1' }, { signal: AbortSignal.abort() })),
+    ];
+    for (const { outcomeUnknown, message } of errors)
+      expect([outcomeUnknown, message]).toEqual([false, expect.not.stringContaining('may have')]);
+    expect((await failure(client().config.put('app', 'k', { value: '1' }))).message).toContain('the change may have been made');
   });
 });
 

@@ -6,7 +6,7 @@ import type { Problem } from '../contract/schemas/problem.ts';
 /**
  * Codes of errors that the client finds itself, in addition to the codes of the API.
  *
- * - `unreachable`: no endpoint answered. A write without an idempotency key may still have taken effect.
+ * - `unreachable`: no endpoint answered.
  * - `deadline`: the time of the call was over.
  * - `aborted`: the caller's signal ended the call.
  * - `invalid-answer`: the answer did not come from a node of Confman.
@@ -40,6 +40,8 @@ export class ConfmanError extends Error {
   readonly retryAfterMs: number | null;
   /** Version token of the response; null when it has none. */
   readonly token: string | null;
+  /** Whether a write may have taken effect despite the error. Retrying it with its idempotency key settles that. */
+  readonly outcomeUnknown: boolean = false;
 
   constructor(code: ProblemCode | ClientCode, message: string, details: ConfmanErrorDetails = {}) {
     super(message, 'cause' in details ? { cause: details.cause } : undefined);

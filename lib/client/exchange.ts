@@ -17,6 +17,7 @@ import { metaOfKept } from './meta.ts';
 import { openDownload } from './open-download.ts';
 import { acceptsCached, headersOf } from './request.ts';
 import { Session } from './session.ts';
+import { mayHaveTakenEffect, RETRY_MS_MIN, WAIT_MS_DEFAULT, withUnknownOutcome } from './write-outcome.ts';
 import type { ProblemCode } from '../contract/problems.ts';
 import type { AnswerCache } from './cache.ts';
 import type { Deadline } from './deadline.ts';
@@ -27,8 +28,6 @@ import type { ReadRequest, Request, WriteRequest } from './request.ts';
 import type { Answer, ClientOptions, CloseOptions, Notice, RetryPolicy, Timeouts } from './types.ts';
 
 const defaultTimeouts: Timeouts = { totalMs: 30_000, attemptMs: 10_000, beforeCacheMs: 3000, streamIdleMs: 16_000 };
-/** Time that a node waits for a version if the request names no other. */
-const holdMsDefault = 5000;
 const readinessMs = 3000;
 
 /** An open view or follower of a namespace. */
@@ -184,11 +183,15 @@ export class Exchange {
     if (changes !== undefined) this.#writes++;
     const requestId = request.options.requestId ?? `${this.#options.source ?? 'sdk'}-${this.environment.uniqueId()}`;
     let answer: RawAnswer | null = null;
+    const mayChange = !deadline.signal.aborted && !/[?&]dryRun=true/.test(request.path);
+    let unknown: ConfmanError | undefined;
     try {
-      answer = await this.#attempts({ ...request, options: { ...request.options, requestId } }, deadline);
+      answer = await this.#attemptsOf({ ...request, options: { ...request.options, requestId } }, deadline, this.#send, (error) => {
+        if (mayChange && mayHaveTakenEffect(error)) unknown = error;
+        return false;
+      });
     } catch (error) {
-      if (!(error instanceof ConfmanError) || error.code !== 'deadline') throw error;
-      throw new ConfmanError('deadline', `${error.message}; the change may have been made all the same`, { retryable: true, cause: error });
+      throw error instanceof ConfmanError && unknown !== undefined ? withUnknownOutcome(error, unknown) : error;
     } finally {
       if (changes !== undefined) this.#writes++;
       // The kept answers are removed even after a failure, because the write may have taken effect.
@@ -257,10 +260,12 @@ export class Exchange {
     );
   }
 
-  async #attempts(request: Request, deadline: Deadline): Promise<RawAnswer> {
-    const answer = await this.#attemptsOf(request, deadline, async (attempt) => attemptOnce(this.#parts, attempt));
+  readonly #send = async (attempt: Attempt): Promise<RawAnswer> => attemptOnce(this.#parts, attempt);
+
+  async #attempts(request: ReadRequest, deadline: Deadline): Promise<RawAnswer> {
+    const answer = await this.#attemptsOf(request, deadline, this.#send);
     const behind = answer.meta.replicas.find(({ role, stale }) => stale && role === 'read-replica');
-    if (behind !== undefined && request.kind === 'read')
+    if (behind !== undefined)
       this.notify({ type: 'stale-replica', message: `the read replica ${behind.node} is stale: what it returns may be out of date` });
     return answer;
   }
@@ -297,18 +302,12 @@ export class Exchange {
         if (deadline.signal.aborted || repetition + 1 >= this.retry.attemptsMax || !mayRetry(error, rules)) throw reason;
         const delayMs = pauseBefore(repetition++, this.retry, error.retryAfterMs, () => this.environment.random());
         // If the next attempt could not succeed in time, the call fails now.
-        if (delayMs >= deadline.remainingMs()) throw reason;
+        if (delayMs + (request.kind === 'write' && error.problem !== null ? RETRY_MS_MIN : 0) >= deadline.remainingMs()) throw reason;
         this.notify({ type: 'retry', endpoint: attempt.endpoint, attempt: number, delayMs, code: error.code });
-        await this.#pause(delayMs, deadline);
+        await pause(this.environment, delayMs, deadline.signal).catch((cause: unknown) => {
+          throw deadline.error(cause);
+        });
       }
-    }
-  }
-
-  async #pause(delayMs: number, deadline: Deadline): Promise<void> {
-    try {
-      await pause(this.environment, delayMs, deadline.signal);
-    } catch (cause) {
-      throw deadline.error(cause);
     }
   }
 
@@ -343,10 +342,10 @@ export class Exchange {
       headers: {
         ...headers,
         ...(key === undefined ? {} : { authorization: `Bearer ${key}` }),
-        ...headersOf(request, this.session, idempotencyKey),
+        ...headersOf(request, this.session, idempotencyKey, deadline.remainingMs()),
       },
       body: request.body === undefined ? null : JSON.stringify(request.body),
-      timeoutMs: (attemptMsOf(request) ?? this.timeouts.attemptMs) + (request.options.maxWaitMs ?? holdMsDefault),
+      timeoutMs: (attemptMsOf(request) ?? this.timeouts.attemptMs) + (request.options.maxWaitMs ?? WAIT_MS_DEFAULT),
       lasting: request.kind === 'write' && request.lasting === true,
       deadline,
       number,

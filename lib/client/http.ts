@@ -45,7 +45,7 @@ export interface HttpParts {
  * @throws ConfmanError for every other status that does not mean success
  */
 export async function attemptOnce(parts: HttpParts, attempt: Attempt): Promise<RawAnswer> {
-  const limit = startDeadline(parts.environment, Math.min(attempt.timeoutMs, attempt.deadline.remainingMs()), attempt.deadline.signal);
+  const limit = startDeadline(parts.environment, attempt.timeoutMs, attempt.deadline.signal);
   try {
     const answer = await fetchFollowing(parts, attempt, limit.signal, attempt.lasting === true ? { lasting: true } : {});
     const body = await answer.text();

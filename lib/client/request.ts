@@ -3,6 +3,7 @@ import type { Session } from './session.ts';
 import { formatToken, mergeTokens, parseToken, TokenError } from '../contract/token.ts';
 import { ConfmanError } from './errors.ts';
 import type { CallOptions, ConditionalWriteOptions, ReadOptions } from './types.ts';
+import { waitWithin } from './write-outcome.ts';
 
 export interface ReadRequest {
   readonly kind: 'read';
@@ -73,8 +74,14 @@ export function demandedToken(options: ReadOptions, session: Session): string | 
 }
 
 /** Returns the headers of one attempt, with the session's token at the time of the call. */
-export function headersOf(request: Request, session: Session, idempotencyKey: string | null): Record<string, string> {
-  const headers: Record<string, string> = { accept: 'application/json', ...request.headers, ...commonHeaders(request.options) };
+export function headersOf(request: Request, session: Session, idempotencyKey: string | null, remainingMs: number): Record<string, string> {
+  const asked = request.options.maxWaitMs;
+  const maxWaitMs = request.kind === 'write' ? waitWithin(remainingMs, asked) : asked;
+  const headers: Record<string, string> = {
+    accept: 'application/json',
+    ...request.headers,
+    ...commonHeaders({ ...request.options, maxWaitMs }),
+  };
   if (request.body !== undefined) headers['content-type'] = 'application/json';
   if (request.kind === 'read') {
     const { consistency, onTimeout, restricted } = request.options;

@@ -74,7 +74,7 @@ export function explain(error: unknown): string {
       `  ${group.group}: ${group.required} was required, ${group.node} has applied ${group.applied}${group.reason === undefined ? '' : `; ${group.reason}`}`,
     );
   }
-  if (error.code === 'write-outcome-unknown') lines.push('  the write may have been committed: read before you retry');
+  if (error.outcomeUnknown) lines.push('  read before you retry');
   if (error.code === 'read-index-timeout') lines.push('  --consistency eventual takes what one node has, which may lack the newest writes');
   if (error.code === 'unreachable') lines.push(...tlsHints(error.message));
   if (error.code === 'unauthenticated')

@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { IdentityFixture, PASSWORD } from '../../../features/identity/testing/identity-fixture.ts';
 import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
+import { apiKey, TestNode } from '../../testing/test-node.ts';
 
 test('users add, list, reset and rm, access remove-user, and a backup-only key', async () => {
   const [api, bed] = [await IdentityFixture.start(), new TestWorkspace()];
@@ -21,4 +22,22 @@ test('users add, list, reset and rm, access remove-user, and a backup-only key',
   const key = (await confman('keys create nightly --backup-only')).stdout.trim();
   expect(await confman('backup nightly.confman-backup', key)).toMatchObject({ code: 0 });
   expect((await confman('get shop k', key)).stderr).toContain('backup-only');
+});
+
+test.each([
+  ['keys create deploy --role editor', /the key \S+ was created, but .* revoke it/],
+  ['users add bo --role editor', /bo is invited, but .* users reset bo/],
+  ['users reset ana', /ana is invited, but .* users reset ana/],
+])('%s says what exists and what to do if its first response is lost', async (line, advice) => {
+  const [node, bed] = [await TestNode.start(), new TestWorkspace()];
+  onTestFinished(async () => node.stop());
+  onTestFinished(() => bed.remove());
+  const confman = async (words: string): Promise<Ended> =>
+    bed.run(words.split(' '), { env: { CONFMAN_ENDPOINT: node.url, CONFMAN_KEY: apiKey } });
+  await confman('users add ana');
+  node.intercept = (asked) => {
+    node.intercept = () => null;
+    return { handle: (response) => node.pass(asked).handle?.(Object.assign(response, { writeHead: () => response.destroy() })) };
+  };
+  expect(await confman(line)).toMatchObject({ code: 1, stdout: '', stderr: expect.stringMatching(advice) as unknown });
 });

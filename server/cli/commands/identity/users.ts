@@ -28,7 +28,10 @@ async function requireConsent(run: Run, question: string): Promise<void> {
 
 async function printInvitation({ io }: Run, output: Output, invitation: Invitation): Promise<void> {
   const { url, username } = invitation;
-  if (url === null) throw new CommandError(`the response with the link was lost: get a new one with ${COMMAND} users reset ${username}`);
+  if (url === null)
+    throw new CommandError(
+      `${username} is invited, but the response with the link was lost: get a new one with ${COMMAND} users reset ${username}`,
+    );
   await print(io, output, invitation, () => `${url}\n`);
   if (output !== null && output !== 'table') return;
   if (invitation.grants !== undefined) await io.stderr.write(`confman: permissions of ${username}: ${grantsText(invitation.grants)}\n`);

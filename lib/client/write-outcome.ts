@@ -1,0 +1,42 @@
+/** Decides whether a failed write may have taken effect, and gives a node the time to say that it has not. Pure. */
+import type { ConfmanError } from './errors.ts';
+
+/** Time that a node waits if the request names no other. */
+export const WAIT_MS_DEFAULT = 5000;
+/** Least time for which a refused write is retried. An attempt that is cut off would turn the refusal into an unknown outcome. */
+export const RETRY_MS_MIN = 250;
+/** Most time that is left for a node's response to arrive. */
+const RESPONSE_MS_MAX = 500;
+
+/** Problems after which a write may have taken effect. All others are refusals. */
+const UNKNOWN = /^(?:write-outcome-unknown|transfer-timeout|internal-error)$/;
+/** System calls and codes of failures before a request is sent. Browsers do not report these. */
+const UNSENT = /^(?:connect|getaddrinfo) |ECONNREFUSED|CONNECT_TIMEOUT|EPROTO|CERT|UNABLE_TO/;
+
+/** Returns the wait to ask for, so that the node responds before the call's time is over; by default the node's own. */
+export function waitWithin(remainingMs: number, askedMs: number | undefined): number | undefined {
+  const waitMs = Math.ceil(remainingMs - Math.min(RESPONSE_MS_MAX, remainingMs / 4));
+  return waitMs > 0 && waitMs < (askedMs ?? WAIT_MS_DEFAULT) ? waitMs : askedMs;
+}
+
+export function mayHaveTakenEffect({ problem, code, status, cause }: ConfmanError): boolean {
+  if (problem !== null) return UNKNOWN.test(code);
+  if (status !== 0) return status >= 500;
+  // `fetch` wraps the error of the socket.
+  const socket = ((cause as Error | undefined)?.cause ?? cause ?? {}) as { readonly syscall?: string; readonly code?: string };
+  return !UNSENT.test(`${socket.syscall} ${socket.code}`);
+}
+
+/**
+ * Returns the error of a write of which an attempt may have taken effect. A temporary refusal of a later attempt says nothing about that
+ * one.
+ */
+export function withUnknownOutcome(last: ConfmanError, unknown: ConfmanError): ConfmanError {
+  const isRefusal = last.problem !== null && !mayHaveTakenEffect(last);
+  if (isRefusal && !last.retryable) return last;
+  const error = isRefusal ? unknown : last;
+  // The advice to retry with the problem's key is for callers without this client.
+  const cause = error.message.replace(/: (?:repeat the request|retry it) with.*/, '');
+  const message = cause.startsWith('the change ') ? cause : `${cause}; the change may have been made`;
+  return Object.assign(error, { message, outcomeUnknown: true });
+}
