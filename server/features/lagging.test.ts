@@ -69,6 +69,14 @@ test('a write reads a group at its leader if only that replica is behind', async
   expect(saved.json['matches']).toMatchObject({ patterns: [{ count: 1 }], complete: true });
 });
 
+test('a dry run of a policy compares with a revision that the node has not applied', async () => {
+  const { api, late, at } = await twoGroups();
+  late.holdApply(true);
+  await api.put('/api/v1/namespaces/shop/policy', { protected: true }, at);
+  const preview = await api.put('/api/v1/namespaces/shop/policy?dryRun=true', {}, { ...at, headers: { 'if-match': '"1"' } });
+  expect(preview.json).toMatchObject({ revision: 2, weaker: [expect.any(String)] });
+});
+
 test('a write follows a move, and a rise of the level, that the node has not applied', async () => {
   const { api, apis, urls } = nodes();
   apis.cluster.engine('n3').holdApply(true);

@@ -25,8 +25,12 @@ export function publishHandle(engine: Engine, api: PageApi, settings: NodeSettin
   const handle = {
     nodeId: engine.nodeId,
     clusterId: () => engine.identity('default')?.clusterId ?? null,
-    hasLocalUsers: () =>
-      settings.localUsers && engine.view('default').condition === 'ok' && engine.read('default', { type: 'localUsers' }).data.length > 0,
+    hasLocalUsers: () => {
+      const { condition, appliedIndex, commitIndex } = engine.view('default');
+      if (!settings.localUsers || condition !== 'ok') return false;
+      // A node that is behind may not know the first user yet.
+      return appliedIndex < commitIndex || engine.read('default', { type: 'localUsers' }).data.length > 0;
+    },
     api,
     remoteHeader,
     settings: {

@@ -227,6 +227,7 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
 export async function dryRunPolicy(services: RolloutServices, call: WriteCall, input: PutPolicyInput): Promise<ReadResult<PolicyChange>> {
   const { path } = input;
   requirePath(call, 'admin', path);
+  await services.lag.forwardIfBehind(call);
   const { warnings, approvers } = await validateContent(services, call, input);
   const read = await readDocument(services, call, KIND, path);
   const { document } = read.data;
