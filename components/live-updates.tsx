@@ -7,13 +7,12 @@ import type { Answer } from '../lib/client/types.ts';
 import type { AuditEvent } from '../lib/contract/model.ts';
 import type { WatchEvent } from '../lib/contract/schemas/audit.ts';
 import type { MovesEvent, Registry } from '../lib/contract/schemas/shards.ts';
-import { refreshWhole } from './entries/queries/compare.ts';
 import { policiesQuery } from './policies/queries.ts';
 import { keys } from './shell/queries/keys.ts';
 import { invalidateMatrices } from './entries/queries/matrix.ts';
 import { useConsole } from './shell/console-provider.tsx';
 import { EntryLists } from './entries/queries/entry-lists.ts';
-import { followPurge } from './entries/queries/purge.ts';
+import { loadQuietly } from './ui/lazy-part.ts';
 import { useLiveEvents } from './shell/live/live-provider.tsx';
 import { useSavesOfOtherTabs } from './entries/review/use-saves-of-other-tabs.ts';
 
@@ -45,7 +44,9 @@ export function LiveUpdates(): null {
     // A purge has an event for each revision. The router keeps the data of visited pages too.
     if (action === 'config.purged' && !purges.has(version)) {
       purges.add(version);
-      void followPurge(queries, reader).then(() => router.refresh());
+      void loadQuietly(async () => import('./entries/queries/purge.ts'))
+        .then(async ({ followPurge }) => followPurge(queries, reader))
+        .then(() => router.refresh());
     }
     if (action === 'message.redacted') void queries.invalidateQueries().then(() => router.refresh());
     if (action === 'config.described' && namespace !== null) {
@@ -71,7 +72,10 @@ export function LiveUpdates(): null {
       lists.changed(namespace, changed);
       void queries.invalidateQueries({ queryKey: ['requests', 'one', namespace] });
       invalidateMatrices(queries, namespace);
-      void refreshWhole(queries, reader, namespace, changed);
+      if (queries.getQueryData(keys.whole(namespace)) !== undefined)
+        void loadQuietly(async () => import('./entries/queries/compare.ts')).then(async ({ refreshWhole }) =>
+          refreshWhole(queries, reader, namespace, changed),
+        );
       void queries.invalidateQueries({ queryKey: keys.namespace(namespace) });
       void queries.invalidateQueries({ queryKey: keys.deleted(namespace) });
       void queries.invalidateQueries({ queryKey: keys.changes(namespace) });

@@ -55,10 +55,10 @@ export const serverReader = cache(async (): Promise<ServerReader> => {
     client,
     choice,
     dropped,
-    options: () => ({
+    options: (failures) => ({
       timeoutMs: READ_MS,
       ...(choice.mode === 'session' ? {} : { consistency: choice.mode }),
-      ...(fromLeader ? {} : { maxWaitMs: WAIT_MS, node: choice.node ?? undefined }),
+      ...(fromLeader || failures === null ? {} : { maxWaitMs: WAIT_MS, node: choice.node ?? undefined }),
     }),
   };
 });

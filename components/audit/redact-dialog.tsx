@@ -4,6 +4,7 @@ import { useMutation, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useState } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
+import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { formatNumber, pluralize } from '../ui/format.ts';
 import { MessageField } from '../ui/message-field.tsx';
 import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
@@ -30,7 +31,7 @@ export function RedactDialog({ onClose }: { readonly onClose: () => void }): Rea
   const redact = useMutation({
     mutationFn: async () => (await cluster.redact({ text, message })).data,
     onSuccess: ({ total }) => {
-      void queries.invalidateQueries();
+      void showAcknowledged(queries, []);
       toast({
         title: `${pluralize(total, 'text', 'texts')} redacted`,
         detail: 'The nodes now scrub their files. Change a leaked credential: older backups and the receivers of webhooks still have it.',

@@ -34,7 +34,7 @@ export function useExport(filter: AuditFilter): Exporting {
     let bytes = 0;
     setProgress({ kind: 'running', bytes });
     try {
-      for await (const piece of reader.client.exportAudit({ ...reader.options(null), ...filter, subtree: true, signal: ending.signal })) {
+      for await (const piece of reader.client.exportAudit({ ...reader.options(1), ...filter, subtree: true, signal: ending.signal })) {
         pieces.push(Uint8Array.from(piece));
         bytes += piece.length;
         setProgress({ kind: 'running', bytes });

@@ -2,7 +2,7 @@
 
 import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { useRef, useState } from 'react';
 import { COMMENT_CHARS_MAX } from '../../lib/contract/change-requests.ts';
 import { completePlan, isActive } from '../../lib/contract/rollouts.ts';
 import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
@@ -13,6 +13,8 @@ import { useRolloutPreviews } from '../rollouts/use-rollout-previews.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
 import { revertQuery } from '../shell/queries/requests.ts';
+import { afterSteps } from '../shell/writes/after-steps.ts';
+import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import type { ButtonProps } from '../ui/button.tsx';
 import { Button, buttonStyle } from '../ui/button.tsx';
 import { fieldText, TextArea } from '../ui/field.tsx';
@@ -149,11 +151,18 @@ function ProposeAgainDialog(props: RequestProps & { readonly onClose: () => void
   const { request, iteration } = props;
   const { namespace, number, title, changes, rollout, reverts } = request;
   const origin = `Replaces #${number}${rollout === undefined ? '' : ', whose rollout was rolled back'}.${reverts === null ? '' : ` Reverts #${reverts}.`}`;
+  const isClosed = useRef(false);
+  const idempotent = useIdempotent();
   const call: StepDialogProps['call'] = async (api) => {
     // Closing fails if the request was edited meanwhile. It can be reopened if the second step fails.
-    await api.close(request, { iteration });
+    if (!isClosed.current && request.state !== 'closed') await api.close(request, { iteration });
+    isClosed.current = true;
     const description = `${origin}\n\n${request.description}`.trim().slice(0, COMMENT_CHARS_MAX);
-    return api.create(namespace, { title, description, operations: changes.map(operationFor) });
+    const copy = { title, description, operations: changes.map(operationFor) };
+    return afterSteps(
+      `#${number} is closed. Its copy:`,
+      idempotent(copy, async (options) => api.create(namespace, copy, options)),
+    );
   };
   return (
     <StepDialog {...props} title={ACTION_LABELS.proposeAgain} submit="Close and propose a copy" call={call}>

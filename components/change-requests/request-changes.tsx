@@ -5,6 +5,7 @@ import type { ReactElement, ReactNode } from 'react';
 import { useState } from 'react';
 import { SchemaHint } from '../entries/editor/schema-hint.tsx';
 import { DELETED_SINCE } from '../entries/review/strings.ts';
+import { afterSteps } from '../shell/writes/after-steps.ts';
 import { useSnapshot } from '../shell/queries/use-snapshot.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { mayReveal } from '../../lib/contract/restricted.ts';
@@ -201,7 +202,9 @@ function ResolveChange({ change, onDrop, ...props }: ChangeProps & { readonly on
     run(async (api) => {
       try {
         const receipt = await api.edit(request, { iteration, operations: [operationFor({ ...rebased, value, type })] });
-        return message.trim() === '' ? receipt : await api.comment(request, { iteration: receipt.data.iteration, key, text: message });
+        if (message.trim() === '') return receipt;
+        const comment = api.comment(request, { iteration: receipt.data.iteration, key, text: message });
+        return await afterSteps(`The merged value is saved. Your comment “${message}”:`, comment);
       } catch (failure) {
         setMerged({ ...rebased, value, type });
         throw failure;

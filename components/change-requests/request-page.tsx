@@ -29,8 +29,10 @@ import { editWarning } from './strings.ts';
 import { ChangesSinceReview, EarlierRollouts } from './earlier-iterations.tsx';
 import { useCommentDraft } from './use-comment-draft.ts';
 import { LinkedText } from '../ui/linked-text.tsx';
-import type { RequestProps } from './use-request-step.ts';
+import type { RequestProps, StepCall } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
+import { OutageNotice } from '../shell/writes/outage-notice.tsx';
+import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { ReachNotice } from '../inheritance/reach.tsx';
 
 /** Page of one change request. */
@@ -97,6 +99,7 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
       <div className="grid grid-cols-1 items-start gap-4 lg:grid-cols-[minmax(0,1fr)_18rem]">
         <div className="flex flex-col gap-4">
           {notices}
+          <OutageNotice namespaces={[namespace]} />
           <EditedMeanwhile {...props} />
           <RequestActions {...props} />
           {request.rollout === undefined ? null : request.rollout.outdated === true ? (
@@ -148,8 +151,10 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
 function CommentBox(props: RequestProps): ReactElement {
   const { request, iteration } = props;
   const { actor } = useConsole().session;
-  const { error, run } = useRequestStep(props);
+  const { pending, error, run } = useRequestStep(props);
   const { typed, text, set, clear } = useCommentDraft(request);
+  const idempotent = useIdempotent();
+  const comment: StepCall = async (api) => idempotent(text, async (options) => api.comment(request, { iteration, text }, options));
   const hasReviewed = request.state === 'open' && request.reviews.some(({ reviewer }) => reviewer.id === actor.id);
   return (
     <div className="mt-4 flex flex-col gap-2">
@@ -164,11 +169,14 @@ function CommentBox(props: RequestProps): ReactElement {
       <StepError error={error} />
       <div className="flex flex-wrap items-center justify-end gap-2">
         {hasReviewed ? (
-          <Button onClick={() => run(async (api) => api.review(request, { iteration, verdict: 'withdraw', text }), clear)}>
+          <Button
+            aria-disabled={pending}
+            onClick={() => run(async (api) => api.review(request, { iteration, verdict: 'withdraw', text }), clear)}
+          >
             Withdraw review
           </Button>
         ) : null}
-        <Button disabled={text === ''} onClick={() => run(async (api) => api.comment(request, { iteration, text }), clear)}>
+        <Button disabled={text === ''} aria-disabled={pending} onClick={() => run(comment, clear)}>
           Comment
         </Button>
       </div>

@@ -7,6 +7,8 @@ import { confirmDeletionLabel } from '../entries/review/strings.ts';
 import { ChangesIn } from '../policies/environment.tsx';
 import { isPlanError, PlanFields, planInputOf, planOf } from '../rollouts/plan-fields.tsx';
 import { RolloutCoverage } from '../rollouts/rollout-coverage.tsx';
+import { afterSteps } from '../shell/writes/after-steps.ts';
+import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 import { fieldText } from '../ui/field.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
 import { useCommentDraft } from './use-comment-draft.ts';
@@ -40,7 +42,10 @@ export function StartRolloutDialog({ preview, guarded, approves, onClose, ...pro
         { confirm: guarded ? fieldText(form, 'name') : undefined },
       );
       if (!approves) return receipt;
-      const reviewed = await api.review(request, { iteration, verdict: 'approve', text: comment.text });
+      const reviewed = await afterSteps(
+        'The plan is saved. Your approval:',
+        api.review(request, { iteration, verdict: 'approve', text: comment.text }),
+      );
       comment.clear();
       return reviewed;
     }, onClose);
@@ -56,6 +61,7 @@ export function StartRolloutDialog({ preview, guarded, approves, onClose, ...pro
       submit={title}
       pending={pending}
       error={error === null || isPlanError(error) ? null : messageOf(error)}
+      notices={<OutageNotice namespaces={[request.namespace]} />}
       onSubmit={submit}
       onClose={onClose}
     >

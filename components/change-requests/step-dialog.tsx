@@ -6,6 +6,7 @@ import { EditList } from '../entries/review/edit-list.tsx';
 import { Button } from '../ui/button.tsx';
 import { editOf } from './change-edits.ts';
 import { ChangesIn } from '../policies/environment.tsx';
+import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 import { Field, type FieldProps, TextInput } from '../ui/field.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
@@ -40,6 +41,7 @@ export function StepDialog({ title, lead, submit, call, onClose, children, ...pr
       submit={submit}
       pending={pending}
       error={error === null ? null : messageOf(error)}
+      notices={<OutageNotice namespaces={[props.request.namespace]} />}
       onSubmit={(form) => run(async (api) => call(api, form), onClose)}
       onClose={onClose}
     >

@@ -1,11 +1,12 @@
 'use client';
 
-import { useMutation, useQueryClient } from '@tanstack/react-query';
+import { useIsMutating, useMutation, useQueryClient } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
 import { refreshAfterWrite } from '../entries/review/submit.ts';
 import { useOwnWrite } from '../entries/review/use-own-write.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
+import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import type { ChangeRequests } from '../../lib/client/resources/change-requests.ts';
 import type { Answer } from '../../lib/client/types.ts';
 import type { ChangeRequest, RequestReceipt } from '../../lib/contract/schemas/change-requests.ts';
@@ -26,19 +27,29 @@ export interface Stepping {
   readonly run: (call: StepCall, onDone?: () => void) => void;
 }
 
-/** Runs a step of a change request, and refreshes the page. A step that creates another request leads to it. */
+/**
+ * Runs a step of a change request. All steps on the page are pending until it shows the new state. A step that creates another request
+ * leads to it.
+ */
 export function useRequestStep({ request }: RequestProps): Stepping {
   const { reader } = useConsole();
   const wrote = useOwnWrite();
   const queries = useQueryClient();
   const router = useRouter();
-  const { isPending, error, mutate } = useMutation({
-    mutationFn: async (call: StepCall) => call(reader.client.changeRequests),
-    onSuccess: ({ data, meta }) => {
-      if (data.number !== request.number) router.push(paths.request(data));
-      if (data.state === 'published' && request.state === 'open') wrote(meta, { namespace: data.namespace, revisions: null });
+  const { namespace, number } = request;
+  const mutationKey = ['request-step', namespace, number];
+  const pending = useIsMutating({ mutationKey }) > 0;
+  const { error, mutate } = useMutation({
+    mutationKey,
+    mutationFn: async ({ call, onDone }: { readonly call: StepCall; readonly onDone: (() => void) | undefined }) => {
+      const { data, meta } = await call(reader.client.changeRequests).finally(() => refreshAfterWrite(queries, [namespace]));
+      onDone?.();
+      if (data.number !== number) router.push(paths.request(data));
+      if (data.state === 'published' && request.state === 'open') wrote(meta, { namespace, revisions: null });
+      // Previews ask every node, so the actions do not wait for them.
+      const shown = ['one', 'rollout', 'list', 'revert'].map(async (kind) => showAcknowledged(queries, ['requests', kind]));
+      await Promise.all(shown);
     },
-    onSettled: () => refreshAfterWrite(queries, [request.namespace]),
   });
-  return { pending: isPending, error, run: (call, onDone) => (isPending ? undefined : mutate(call, { onSuccess: () => onDone?.() })) };
+  return { pending, error, run: (call, onDone) => (pending ? undefined : mutate({ call, onDone })) };
 }

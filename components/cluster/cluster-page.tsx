@@ -1,5 +1,6 @@
 'use client';
 
+import { useQuery } from '@tanstack/react-query';
 import { Download, Plus } from 'lucide-react';
 import { Link } from '../ui/link.tsx';
 import type { ReactElement } from 'react';
@@ -11,7 +12,7 @@ import { LagCharts } from './lag-charts.tsx';
 import { joiningTitle, STANDBY_HINT } from './page-strings.ts';
 import { ReplicationDiagram } from './replication-diagram.tsx';
 import { NodeTable, ReplicaTable } from './replica-table.tsx';
-import { firstGroup } from '../shell/live/cluster-summary.ts';
+import { firstGroup, isStalled } from '../shell/live/cluster-summary.ts';
 import { TimelinePanel } from './timeline-panel.tsx';
 import { HealthCard } from './health-card.tsx';
 import { paths } from '../shell/paths.ts';
@@ -24,6 +25,7 @@ import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import type { LiveState } from '../shell/live/live-stream.ts';
 import { useLive } from '../shell/live/live-provider.tsx';
+import { isSilent } from '../shell/live/staleness.ts';
 import { useVisible } from '../ui/use-visible.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { EncryptionPanel } from '../encryption/encryption-panel.tsx';
@@ -40,6 +42,22 @@ type MemberAction = { readonly kind: 'add' } | { readonly kind: 'replace' | 'rem
 
 /** Time for which the picture shows that an entry was committed. */
 const BUSY_MS = 2_000;
+/** Interval at which the leader's status is polled. */
+const LEADER_MS = 1_000;
+
+/** A node lists the members that it has applied. While it is behind, the leader's status replaces its own. */
+function useCurrentStatus(own: ClusterStatus | null): ClusterStatus | null {
+  const { client } = useConsole().reader;
+  const leader = own !== null && isStalled(own, own.node) ? (firstGroup(own)?.leader ?? undefined) : undefined;
+  const { data, isError } = useQuery({
+    queryKey: ['status', leader],
+    queryFn: async ({ signal }) => (await client.cluster.status({ node: leader, session: false, retry: false, signal })).data,
+    enabled: leader !== undefined,
+    refetchInterval: LEADER_MS,
+    gcTime: 0,
+  });
+  return own === null || data === undefined || isError ? own : { ...data, node: own.node };
+}
 
 /** Page with the state of the cluster, its history, and actions on it. */
 export function ClusterPage(): ReactElement {
@@ -49,9 +67,10 @@ export function ClusterPage(): ReactElement {
   const [groupId, setGroupId] = useState('default');
   const [backingUp, setBackingUp] = useState(false);
   const mayAct = useMayAct();
-  const { status } = live;
+  const status = useCurrentStatus(live.status);
   const group = status === null ? undefined : (status.groups.find(({ id }) => id === groupId) ?? firstGroup(status));
   const ageMs = live.statusAtMs === null ? null : nowMs - live.statusAtMs;
+  const isLost = isSilent(live, nowMs);
   return (
     <Page
       title="Cluster"
@@ -72,12 +91,12 @@ export function ClusterPage(): ReactElement {
       }
     >
       <div className="flex flex-col gap-4">
-        {live.connection === 'lost' ? (
+        {isLost ? (
           <Notice look="warn" live="polite" title="Live updates have stopped">
             You see the status from {ageText(ageMs ?? 0)}. The page keeps trying to reconnect.
           </Notice>
         ) : null}
-        {status === null ? <Unknown /> : <HealthCard status={status} live={live.connection === 'live'} />}
+        {status === null ? <Unknown /> : isLost ? null : <HealthCard status={status} live={live.connection === 'live'} />}
         {status === null || status.groups.length < 2 || group === undefined ? null : (
           <Panel
             title="Raft groups"

@@ -2,7 +2,7 @@
 
 import { usePathname } from 'next/navigation';
 import type { ReactElement } from 'react';
-import { useEffect } from 'react';
+import { Suspense } from 'react';
 import { needsAttention } from './attention.ts';
 import { ClusterStrip } from './status-strip.tsx';
 import { paths } from '../shell/paths.ts';
@@ -10,13 +10,15 @@ import { useNow } from '../ui/time.tsx';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useLive } from '../shell/live/live-provider.tsx';
-import { hasCaughtUp } from '../shell/live/cluster-summary.ts';
-import { setNodeBehind, useNodeBehind } from '../shell/reads/node-behind.ts';
+import { isSilent, stalenessOf } from '../shell/live/staleness.ts';
+import { useNodeBehind } from '../shell/reads/node-behind.ts';
 import { Button } from '../ui/button.tsx';
+import { sidePart } from '../ui/lazy-part.ts';
 import { OnDemand } from '../ui/on-demand.tsx';
 import { HealthDot } from './health-dot.tsx';
 import { VERDICT_LABELS } from './strings.ts';
 
+const LagBar = sidePart(async () => (await import('./lag-bar.tsx')).LagBar);
 const loadDetails = () => import('./status-popup.tsx');
 
 /** Time span of the chart in the strip. */
@@ -34,37 +36,26 @@ export function LiveStatus({ place }: { readonly place: 'bar' | 'strip' }): Reac
   const path = usePathname();
   const now = useNow(1000);
   const nowMs = Math.max(now, live.statusAtMs ?? 0);
-  const inFull = IN_FULL.includes(path) || needsAttention({ ...live, nowMs });
+  const left = useNodeBehind(useConsole().clusterId);
+  const stale = stalenessOf(live, nowMs);
+  const behind = left ?? (stale?.cause === 'is behind' ? stale.node : null);
+  const connection = isSilent(live, nowMs) ? 'lost' : live.connection;
+  const inFull = IN_FULL.includes(path) || needsAttention({ ...live, connection, nowMs });
   if (place === 'bar') return inFull ? null : <StatusButton status={live.status} live={live.connection === 'live'} />;
   return (
     <>
       {inFull ? (
         <ClusterStrip
           status={live.status}
-          connection={live.connection}
+          connection={connection}
           ageMs={live.statusAtMs === null ? null : nowMs - live.statusAtMs}
           samples={live.samples.filter(({ atMs }) => atMs > nowMs - STRIP_MS * 1.5)}
           nowMs={nowMs}
           spanMs={STRIP_MS}
         />
       ) : null}
-      <LeaderReads status={live.status} />
+      <Suspense>{behind === null ? null : <LagBar node={behind} isFromLeader={left !== null} />}</Suspense>
     </>
-  );
-}
-
-/** Says that reads go to the leader, and ends that when the node has caught up. */
-function LeaderReads({ status }: { readonly status: ClusterStatus | null }): ReactElement | null {
-  const { clusterId, reader } = useConsole();
-  const node = useNodeBehind(clusterId);
-  useEffect(() => {
-    if (node !== null && status !== null && hasCaughtUp(status, node, reader.client.session.token)) setNodeBehind(clusterId, null);
-  }, [node, status, clusterId, reader]);
-  if (node === null) return null;
-  return (
-    <section aria-label="Read from the leader" className="shrink-0 border-b border-warn/30 bg-warn-wash px-3 py-1.5 text-xs sm:px-4">
-      <output>Reading from the leader until {node} has caught up. Live updates are delayed until then.</output>
-    </section>
   );
 }
 

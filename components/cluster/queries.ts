@@ -1,3 +1,4 @@
+import type { UseQueryOptions } from '@tanstack/react-query';
 import { queryOptions } from '@tanstack/react-query';
 import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
 import type { ReplicaJournal } from '../../lib/contract/schemas/journal.ts';
@@ -5,37 +6,27 @@ import { failuresOf } from '../shell/queries/retry.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { Reader } from '../shell/queries/reader.ts';
 
-/** Time limit for one node, so that a dead one does not delay the others' answers. */
-export const NODE_MS = 1500;
 const AGAIN_MS = 30_000;
+const RETRY_MS = 3000;
 
 /** The journal of one node, and the time at which it was read. */
 export interface NodeJournal {
   readonly node: string;
-  /** The journal; null if the node could not be asked. */
-  readonly journal: ReplicaJournal | null;
+  readonly journal: ReplicaJournal;
   /** Time of the answer, in milliseconds since 1970 by the clock of the asking machine. */
   readonly heardAtMs: number;
 }
 
-/** Query for the journals of a group's replicas. Each node is asked for its own. */
-export function journalsQuery(reader: Reader, group: string, nodes: readonly string[]) {
-  return queryOptions({
-    queryKey: keys.journals(group),
-    refetchInterval: AGAIN_MS,
-    queryFn: ({ signal }): Promise<readonly NodeJournal[]> =>
-      Promise.all(
-        nodes.map(async (node) => {
-          try {
-            const { data } = await reader.client.cluster.journal(group, { node, retry: false, timeoutMs: NODE_MS, signal });
-            return { node, journal: data, heardAtMs: Date.now() };
-          } catch (error) {
-            if (signal.aborted) throw error;
-            return { node, journal: null, heardAtMs: Date.now() };
-          }
-        }),
-      ),
-  });
+/** Query for the journal of one replica. After a failure, the journal that was read before stays. */
+export function journalQuery(reader: Reader, group: string, node: string): UseQueryOptions<NodeJournal> {
+  return {
+    queryKey: [...keys.journals(group), node],
+    refetchInterval: ({ state }) => (state.error === null ? AGAIN_MS : RETRY_MS),
+    queryFn: async ({ signal }) => {
+      const { data } = await reader.client.cluster.journal(group, { node, retry: false, signal });
+      return { node, journal: data, heardAtMs: Date.now() };
+    },
+  };
 }
 
 const ACTIONS: readonly AuditAction[] = ['cluster.formed', 'member.added', 'member.removed', 'cluster.level-raised'];

@@ -4,7 +4,8 @@ import type { LucideIcon } from 'lucide-react';
 import { CircleAlert, CircleHelp, Copy, Crown, Play, Users, Vote } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { useEffect, useState } from 'react';
-import { useQuery, useQueryClient } from '@tanstack/react-query';
+import { useQueries, useQuery, useQueryClient } from '@tanstack/react-query';
+import { isConfmanError } from '../../lib/client/errors.ts';
 import { actionText } from '../audit/describe.ts';
 import { formatNumber } from '../ui/format.ts';
 import { Ago, Moment } from '../ui/time.tsx';
@@ -15,7 +16,7 @@ import { timelineOf } from './timeline.ts';
 import { Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
-import { clusterAuditQuery, journalsQuery } from './queries.ts';
+import { clusterAuditQuery, journalQuery } from './queries.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 
@@ -34,8 +35,10 @@ const icons: Readonly<Record<TimelineItem['kind'], LucideIcon>> = {
 export function TimelinePanel({ status, group }: { readonly status: ClusterStatus; readonly group: GroupStatus }): ReactElement {
   const { reader } = useConsole();
   const queries = useQueryClient();
-  const nodes = status.nodes.map(({ id }) => id);
-  const journals = useQuery(journalsQuery(reader, group.id, nodes));
+  const reads = useQueries({
+    queries: status.nodes.map(({ id, state }) => ({ ...journalQuery(reader, group.id, id), enabled: state !== 'unreachable' })),
+  });
+  const journals = reads.flatMap(({ data }) => data ?? []);
   const audit = useQuery(clusterAuditQuery(reader));
 
   // A change in the status means that the journals of the nodes contain new events.
@@ -54,17 +57,20 @@ export function TimelinePanel({ status, group }: { readonly status: ClusterStatu
     void queries.invalidateQueries({ queryKey: keys.clusterAudit() });
   }, [told, news, queries, group.id]);
 
-  const silent = journals.data?.filter(({ journal }) => journal === null).map(({ node }) => node) ?? [];
+  // A read can also fail on its way to the page's own node, which says nothing about the others.
+  const silent = status.nodes
+    .filter(({ state }, at) => state === 'unreachable' || isConfmanError(reads[at]?.error, 'node-unreachable'))
+    .map(({ id }) => id);
   return (
     <Panel title="Events" flush>
-      {journals.data === undefined && audit.data === undefined ? (
+      {journals.length === 0 && audit.data === undefined ? (
         <SkeletonLines lines={5} className="p-4" />
       ) : (
-        <TimelineList items={timelineOf(journals.data ?? [], audit.data ?? [])} />
+        <TimelineList items={timelineOf(journals, audit.data ?? [])} />
       )}
       <p className="border-t px-4 py-2.5 text-xs text-ink-faint">
         Elections and restarts since each node last started, and membership changes from the audit log.{' '}
-        {silent.length === 0 ? null : `No answer from ${formatList(silent)}.`}
+        {silent.length === 0 ? null : `No response from ${formatList(silent)}.`}
       </p>
     </Panel>
   );

@@ -30,7 +30,6 @@ test('tells an election once, at the time when the first node knew, newest first
         event(4000, { role: 'leader', leader: 'n2' }),
       ]),
       heard('n1', 10_100, [event(6000, { kind: 'leader', leader: null, term: 2 }), event(4050, { kind: 'leader', leader: 'n2' })]),
-      { node: 'n3', heardAtMs: 10_000, journal: null },
     ],
     [],
   );

@@ -30,7 +30,7 @@ export function timelineOf(journals: readonly NodeJournal[], audit: readonly Aud
     items.set(item.id, item);
   };
   for (const { node, journal, heardAtMs } of journals)
-    for (const [place, event] of (journal?.events ?? []).entries()) {
+    for (const [place, event] of journal.events.entries()) {
       const atMs = Math.round(heardAtMs - event.ageMs);
       const { kind, role, term, leader, index, voters, learners } = event;
       // Followers also report who leads, because a leader that was restarted since has forgotten it.
@@ -45,7 +45,7 @@ export function timelineOf(journals: readonly NodeJournal[], audit: readonly Aud
       if (kind === 'leader' && role === 'follower' && leader === null) add({ id, atMs, node, kind: 'leaderless' });
     }
   for (const { node, journal, heardAtMs } of journals)
-    for (const { role, kind, term, ageMs } of journal?.events ?? [])
+    for (const { role, kind, term, ageMs } of journal.events)
       if (kind === 'role' && role === 'leader')
         addOwn({ id: `leader/${term}/${node}`, atMs: Math.round(heardAtMs - ageMs), node, kind: 'leader', term });
   for (const { id, time, action, actor, message } of audit)

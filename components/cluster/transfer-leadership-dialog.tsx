@@ -33,7 +33,7 @@ export function TransferDialog({ group, from, to, onClose }: TransferDialogProps
       submit="Make leader"
       submitting="Transferring"
       pending={transfer.isPending}
-      error={transfer.error === null ? null : { title: 'The leader was not changed', body: transfer.error.message }}
+      error={transfer.error === null ? null : { title: 'The request failed', body: transfer.error.message }}
       disabled={from === null}
       onSubmit={() => transfer.mutate()}
       onClose={onClose}

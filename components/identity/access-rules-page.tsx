@@ -99,7 +99,7 @@ export function AccessRulesPage(): ReactElement {
             submitting="Deleting"
             danger
             pending={change.pending}
-            error={change.error === null ? null : { title: 'The rule was not deleted', body: change.error }}
+            error={change.error === null ? null : { title: 'The request failed', body: change.error }}
             onSubmit={() => change.submit({ name: removing.name, rule: null, revision: removing.revision, confirm: change.toConfirm })}
             onClose={() => setRemoving(null)}
           >

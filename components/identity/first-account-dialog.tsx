@@ -5,17 +5,20 @@ import type { ReactElement } from 'react';
 import { useState } from 'react';
 import { usernameFault } from '../../lib/contract/users.ts';
 import { useConsole } from '../shell/console-provider.tsx';
+import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
 
 /** Invites an administrator, and opens the invitation in this tab. */
 export function FirstAccountDialog({ onClose }: { readonly onClose: () => void }): ReactElement {
   const { client } = useConsole().reader;
+  const idempotent = useIdempotent();
   const [fault, setFault] = useState<string | null>(null);
   const { isPending, isSuccess, error, mutate } = useMutation({
     mutationFn: async (username: string) => {
-      const { url } = (await client.users.invite({ username, role: 'admin' })).data;
-      if (url === null) throw new Error(`${username} was created, but the response was lost. Choose Reset password under Access, Users.`);
+      const { url } = (await idempotent(username, async (options) => client.users.invite({ username, role: 'admin' }, options))).data;
+      if (url === null)
+        throw new Error(`${username} was created, but the link for their password was lost. Choose Reset password under Access, Users.`);
       // The node may advertise another address than the one in this browser.
       const { pathname, hash } = new URL(url);
       location.assign(pathname + hash);

@@ -73,7 +73,7 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
       submitting="Creating"
       noValidate
       pending={pending}
-      error={error === null ? null : { title: 'The key was not created', body: error }}
+      error={error === null ? null : { title: 'The request failed', body: error }}
       onSubmit={submit}
       onClose={onClose}
     >

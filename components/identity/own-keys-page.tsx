@@ -13,6 +13,8 @@ import { Page, Panel } from '../ui/page.tsx';
 import type { ApiKey } from '../../lib/contract/model.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
+import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
+import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
 import { AccessTabs } from './access-tabs.tsx';
@@ -38,21 +40,21 @@ export function OwnKeysPage(): ReactElement {
     queryFn: ({ signal }) => reader.client.ownKeys.list({ signal }),
     enabled: isPerson,
   });
-  const again = async (): Promise<void> => queries.invalidateQueries({ queryKey: keys.ownKeys() });
+  const idempotent = useIdempotent();
   // The answer contains the secret, which must not stay in a cache.
   const create = useMutation({
-    mutationFn: async (body: CreateOwnKeyRequest) => reader.client.ownKeys.create(body),
-    onSuccess: async () => {
-      await again();
+    mutationFn: async (body: CreateOwnKeyRequest) => idempotent(body, async (options) => reader.client.ownKeys.create(body, options)),
+    onSuccess: () => {
       setCreating(false);
+      void showAcknowledged(queries, keys.ownKeys());
     },
     gcTime: 0,
   });
   const revoke = useMutation({
     mutationFn: async (id: string) => reader.client.ownKeys.revoke(id),
-    onSuccess: async () => {
+    onSuccess: () => {
       setRevoking(null);
-      await again();
+      void showAcknowledged(queries, keys.ownKeys());
     },
   });
   const [revoking, setRevoking] = useState<ApiKey | null>(null);
@@ -77,7 +79,7 @@ export function OwnKeysPage(): ReactElement {
     >
       <div className="flex flex-col gap-4">
         <ReadNotices state={readState(list, null)} queryKey={keys.ownKeys()} data={list.data} />
-        {active.length === 0 ? (
+        {list.data === undefined ? null : active.length === 0 ? (
           <p className="text-ink-soft">You have no personal access tokens.</p>
         ) : (
           <Panel flush>

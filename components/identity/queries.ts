@@ -3,7 +3,6 @@ import type { Answer } from '../../lib/client/types.ts';
 import type { ApiKeyList } from '../../lib/contract/schemas/access.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { Reader } from '../shell/queries/reader.ts';
-import { failuresOf } from '../shell/queries/retry.ts';
 
 /** Largest page that the API allows, so that all keys fit in one. */
 const PAGE = 1000;
@@ -13,8 +12,8 @@ export function apiKeysQuery(reader: Reader) {
   return infiniteQueryOptions({
     queryKey: keys.apiKeys(),
     initialPageParam: undefined as string | undefined,
-    queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<ApiKeyList>> =>
-      reader.client.keys.list({ ...reader.options(failuresOf(client, queryKey)), limit: PAGE, cursor: pageParam, signal }).page(),
+    queryFn: ({ pageParam, signal }): Promise<Answer<ApiKeyList>> =>
+      reader.client.keys.list({ ...reader.options(null), limit: PAGE, cursor: pageParam, signal }).page(),
     getNextPageParam: (last: Answer<ApiKeyList>) => last.data.nextCursor ?? undefined,
   });
 }

@@ -39,7 +39,7 @@ export function RevokeDialog({ apiKey, own, lastAdmin, pending, error, onRevoke,
       submitting="Revoking"
       danger
       pending={pending}
-      error={error === null ? null : { title: 'The key was not revoked', body: error }}
+      error={error === null ? null : { title: 'The request failed', body: error }}
       onSubmit={() => onRevoke()}
       onClose={onClose}
     >

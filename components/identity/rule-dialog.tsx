@@ -97,7 +97,11 @@ export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit,
       submit={toConfirm ? 'Save anyway' : widens.length > 0 ? 'Save rule and widen access' : 'Save rule'}
       submitting="Saving"
       pending={pending}
-      error={error === null ? null : { title: 'The rule was not saved', body: error, look: toConfirm ? 'warn' : 'bad' }}
+      error={
+        error === null
+          ? null
+          : { title: toConfirm ? 'The rule was not saved' : 'The request failed', body: error, look: toConfirm ? 'warn' : 'bad' }
+      }
       onChange={(form) => setTyped(ruleOf(form))}
       onSubmit={submit}
       onClose={onClose}

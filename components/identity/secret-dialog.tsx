@@ -47,7 +47,7 @@ export function SecretDialog({ name, secret, isInvitation = false, title, onDone
         if (!open && kept) onDone();
       }}
       initialFocus={secret === null ? done : field}
-      title={title ?? (isInvitation ? `Invitation for ${name}` : `The key ${name} is ready`)}
+      title={title ?? (isInvitation ? `Invitation for ${name}` : `The key ${name} ${secret === null ? 'cannot be used' : 'is ready'}`)}
       description={
         secret === null
           ? undefined
@@ -62,7 +62,7 @@ export function SecretDialog({ name, secret, isInvitation = false, title, onDone
             look="warn"
             title={
               isInvitation
-                ? 'The response with the link was lost. Use Reset password to get a new one.'
+                ? `The link for ${name} was lost with an earlier response. The user exists: choose Reset password to get a new link.`
                 : 'An earlier attempt created this key, but its response was lost, and the secret with it. Revoke this key and create another one.'
             }
           />

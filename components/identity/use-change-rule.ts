@@ -8,6 +8,8 @@ import { ruleEffect } from '../../lib/contract/rule-changes.ts';
 import type { AccessRuleDocument, PutAccessRuleRequest } from '../../lib/contract/schemas/people.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
+import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
+import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 
 /** A change of a rule. `rule` is null if the rule is deleted. */
 export interface RuleChange {
@@ -36,22 +38,24 @@ export interface ChangingRule {
 export function useChangeRule(onDone: () => void, onOvertaken: (now: AccessRuleDocument | null) => void): ChangingRule {
   const { reader } = useConsole();
   const queries = useQueryClient();
+  const idempotent = useIdempotent();
   const [isGone, setIsGone] = useState(false);
   const { isPending, error, variables, mutate, reset } = useMutation({
     mutationFn: async ({ name, rule, revision, confirm }: RuleChange) => {
       const options = { confirm, ...(revision === null ? { ifNoneMatch: '*' as const } : { ifMatch: String(revision) }) };
-      if (rule !== null) return reader.client.accessRules.put(name, rule, options);
+      if (rule !== null)
+        return idempotent([name, rule, options], async (key) => reader.client.accessRules.put(name, rule, { ...options, ...key }));
       return reader.client.accessRules.delete(name, options).catch((failure: unknown) => {
         // Somebody else has deleted it first, which is what the reader wants.
         if (!isConfmanError(failure, 'document-not-found')) throw failure;
       });
     },
-    onSuccess: async (answer, { name, rule }) => {
+    onSuccess: (answer, { name, rule }) => {
       const groups = answer?.data.pending ?? [];
       if (rule !== null)
         toast({ title: `${name} grants ${ruleEffect(rule)}${groups.length === 0 ? '' : `. Not in force yet in ${groups.join(', ')}`}` });
       onDone();
-      await queries.invalidateQueries({ queryKey: keys.accessRules() });
+      for (const queryKey of [keys.accessRules(), keys.people()]) void showAcknowledged(queries, queryKey);
     },
     onError: async (failure, { name }) => {
       if (!isConfmanError(failure, 'version-conflict')) return;

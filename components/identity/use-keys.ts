@@ -1,11 +1,12 @@
 'use client';
 
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import { useRef, useState } from 'react';
-import { systemEnvironment } from '../../lib/client/environment.ts';
+import { useState } from 'react';
 import type { CreateKeyRequest } from '../../lib/contract/schemas/access.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
+import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
+import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 
 /** A key that was just created. Its secret is stored nowhere else. */
 export interface NewKey {
@@ -28,18 +29,13 @@ export function useCreateKey(onCreated: () => void): CreatingKey {
   const { reader } = useConsole();
   const queries = useQueryClient();
   const [created, setCreated] = useState<NewKey | null>(null);
-  const sent = useRef<{ readonly body: string; readonly idempotencyKey: string } | null>(null);
+  const idempotent = useIdempotent();
   const mutation = useMutation({
-    mutationFn: async (request: CreateKeyRequest) => {
-      const body = JSON.stringify(request);
-      if (sent.current?.body !== body) sent.current = { body, idempotencyKey: systemEnvironment.uniqueId() };
-      return reader.client.keys.create(request, { idempotencyKey: sent.current.idempotencyKey });
-    },
+    mutationFn: async (request: CreateKeyRequest) => idempotent(request, async (options) => reader.client.keys.create(request, options)),
     onSuccess: ({ data }) => {
-      sent.current = null;
       setCreated({ name: data.name, secret: data.secret });
       onCreated();
-      void queries.invalidateQueries({ queryKey: keys.apiKeys() });
+      void showAcknowledged(queries, keys.apiKeys());
     },
     // The answer contains the secret, which must not stay in a cache.
     gcTime: 0,
@@ -69,9 +65,9 @@ export function useRevokeKey(onRevoked: (id: string) => void): RevokingKey {
   const queries = useQueryClient();
   const mutation = useMutation({
     mutationFn: async (id: string) => reader.client.keys.revoke(id),
-    onSuccess: async (_answer, id) => {
+    onSuccess: (_answer, id) => {
       onRevoked(id);
-      await queries.invalidateQueries({ queryKey: keys.apiKeys() });
+      void showAcknowledged(queries, keys.apiKeys());
     },
   });
   return {

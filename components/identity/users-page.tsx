@@ -1,6 +1,6 @@
 'use client';
 
-import { useMutation, useQuery } from '@tanstack/react-query';
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { Suspense, useState } from 'react';
 import { grantLines } from '../shell/grant-lines.ts';
@@ -14,6 +14,8 @@ import { revokeLeftover } from '../../lib/client/revoke-leftover.ts';
 import type { Invitation, InviteUserRequest, Leftover, Leftovers, LocalUser, ResetUserRequest } from '../../lib/contract/schemas/users.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
+import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
+import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
 import { AccessTabs } from './access-tabs.tsx';
@@ -34,8 +36,14 @@ const LeftoversDialog = lazyPart(async () => (await import('./leftovers-dialog.t
 const ConfirmDialog = lazyPart(async () => (await import('../ui/confirm-dialog.tsx')).ConfirmDialog);
 
 /** The page's dialogs, and the changes that they submit. */
-function useUserChanges(refetch: () => void) {
+function useUserChanges() {
   const { client } = useConsole().reader;
+  const queries = useQueryClient();
+  const idempotent = useIdempotent();
+  // Users have access rules of their own, and leave keys and webhooks behind.
+  const refetch = (): void => {
+    for (const queryKey of [keys.people(), keys.accessRules(), keys.apiKeys(), keys.webhooks()]) void showAcknowledged(queries, queryKey);
+  };
   const [open, setOpen] = useState<'invite' | { readonly action: Exclude<UserAction, 'end'>; readonly user: UserRow } | null>(null);
   const [invitation, setInvitation] = useState<Invitation | null>(null);
   const [removed, setRemoved] = useState<{ readonly name: string; readonly leftovers: Leftovers } | null>(null);
@@ -46,17 +54,23 @@ function useUserChanges(refetch: () => void) {
   });
   const change = useMutation({
     mutationFn: async (run: () => Promise<void>) => run(),
-    onSuccess: () => setOpen(null),
-    onSettled: () => refetch(),
+    onSuccess: () => {
+      setOpen(null);
+      refetch();
+    },
+    onError: () => void queries.invalidateQueries({ queryKey: keys.people() }),
   });
-  const invite = (body: InviteUserRequest): void => change.mutate(async () => setInvitation((await client.users.invite(body)).data));
+  const invite = (body: InviteUserRequest): void =>
+    change.mutate(async () => setInvitation((await idempotent(body, async (options) => client.users.invite(body, options))).data));
   const update = (username: string, body: ResetUserRequest): void =>
     change.mutate(async () => {
       const { name, grants } = (await client.users.update(username, body)).data;
       toast({ title: `${name}: ${grantLines(grants).join('; ')}` });
     });
   const remove = async ({ id, name }: UserRow): Promise<void> => {
-    const { leftovers = { items: [], complete: false } } = (await client.people.remove(id)).data;
+    const { leftovers = { items: [], complete: false } } = (
+      await idempotent(['remove', id], async (options) => client.people.remove(id, options))
+    ).data;
     if (leftovers.complete && leftovers.items.length === 0)
       toast({ title: `${name} is removed, with their sessions and personal access tokens` });
     else setRemoved({ name, leftovers });
@@ -68,7 +82,8 @@ function useUserChanges(refetch: () => void) {
   const confirmed = (action: UserAction, user: UserRow): void =>
     change.mutate(async () => {
       if (action === 'remove') await remove(user);
-      else if ('username' in user) setInvitation((await client.users.reset(user.username)).data);
+      else if ('username' in user)
+        setInvitation((await idempotent(user.username, async (options) => client.users.reset(user.username, {}, options))).data);
     });
   const show = (dialog: typeof open): void => {
     change.reset();
@@ -88,7 +103,7 @@ export function UsersPage(): ReactElement {
     },
   });
   const { open, setOpen, invitation, setInvitation, removed, setRemoved, end, change, invite, update, revoke, confirmed, show } =
-    useUserChanges(() => void list.refetch());
+    useUserChanges();
   const people = list.data?.users;
   return (
     <Page
@@ -121,13 +136,7 @@ export function UsersPage(): ReactElement {
         {open === null ? null : open === 'invite' ? (
           <InviteDialog pending={change.isPending} error={change.error?.message ?? null} onSubmit={invite} onClose={() => setOpen(null)} />
         ) : open.action === 'role' && 'username' in open.user ? (
-          <RoleDialog
-            username={open.user.username}
-            onClose={() => {
-              setOpen(null);
-              void list.refetch();
-            }}
-          />
+          <RoleDialog username={open.user.username} onClose={() => setOpen(null)} />
         ) : open.action === 'edit' && 'username' in open.user ? (
           <UserDialog
             user={open.user}

@@ -17,7 +17,7 @@ import { lazyPart } from '../ui/lazy-part.ts';
 import { Page, Panel } from '../ui/page.tsx';
 import { usePageKeys } from '../ui/page-keys.ts';
 import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
-import { placementQuery } from '../shards/queries.ts';
+import { placementQuery } from '../shell/queries/placement.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useLive } from '../shell/live/live-provider.tsx';
 import type { ExperimentControls } from './use-experiment.ts';

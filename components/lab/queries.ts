@@ -2,7 +2,9 @@ import { queryOptions } from '@tanstack/react-query';
 import type { LabState } from '../../lib/contract/schemas/cluster.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { Reader } from '../shell/queries/reader.ts';
-import { NODE_MS } from '../cluster/queries.ts';
+
+/** Time limit for one node, so that a dead one does not delay the others' answers. */
+const NODE_MS = 1500;
 
 /** Query for the faults that are injected into each node; null for a node that could not be asked. Only for administrators in lab mode. */
 export function labQuery(reader: Reader, nodes: readonly string[]) {

@@ -35,7 +35,7 @@ export function RemoveDialog({ onClose }: { readonly onClose: () => void }): Rea
       submitting="Deleting"
       danger
       pending={removal.isPending}
-      error={removal.error === null ? null : { title: 'The namespace was not deleted', body: removal.error.message }}
+      error={removal.error === null ? null : { title: 'The request failed', body: removal.error.message }}
       onSubmit={() => removal.mutate()}
       onClose={onClose}
     >

@@ -6,7 +6,10 @@ import { LATEST } from '../shell/queries/reader.ts';
 export async function updatePolicy({ client }: Reader, path: string, update: (policy: Policy) => Policy): Promise<void> {
   const { own } = (await client.policies.get(path, LATEST)).data;
   const policy = own?.policy ?? null;
-  await client.policies.put(path, update(policy ?? {}), policy === null ? { ifNoneMatch: '*' } : { ifMatch: String(own?.revision) });
+  const next = update(policy ?? {});
+  // A job that resumes repeats its steps.
+  if (JSON.stringify(next) === JSON.stringify(policy)) return;
+  await client.policies.put(path, next, policy === null ? { ifNoneMatch: '*' } : { ifMatch: String(own?.revision) });
 }
 
 /** Adds a pattern to a list of a path's policy, and removes the opposite one. */

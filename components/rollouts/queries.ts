@@ -2,7 +2,6 @@ import type { UseQueryOptions } from '@tanstack/react-query';
 import type { RequestName } from '../../lib/client/resources/change-requests.ts';
 import type { Answer } from '../../lib/client/types.ts';
 import type { Reader } from '../shell/queries/reader.ts';
-import { failuresOf } from '../shell/queries/retry.ts';
 import { isActive } from '../../lib/contract/rollouts.ts';
 import type { Rollout, RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
 
@@ -10,8 +9,7 @@ export function rolloutPreviewQuery(reader: Reader, namespace: string): UseQuery
   return {
     queryKey: ['requests', 'preview', namespace],
     staleTime: 0,
-    queryFn: async ({ client, queryKey, signal }) =>
-      reader.client.changeRequests.previewRollout(namespace, { ...reader.options(failuresOf(client, queryKey)), signal }),
+    queryFn: async ({ signal }) => reader.client.changeRequests.previewRollout(namespace, { ...reader.options(null), signal }),
   };
 }
 
@@ -20,7 +18,6 @@ export function rolloutQuery(reader: Reader, { namespace, number }: RequestName,
   return {
     queryKey: ['requests', 'rollout', namespace, number, limit],
     refetchInterval: ({ state }) => (isActive(state.data?.data.state) ? 1000 : false),
-    queryFn: async ({ client, queryKey, signal }) =>
-      reader.client.changeRequests.rollout({ namespace, number }, { ...reader.options(failuresOf(client, queryKey)), limit, signal }),
+    queryFn: async ({ signal }) => reader.client.changeRequests.rollout({ namespace, number }, { ...reader.options(null), limit, signal }),
   };
 }

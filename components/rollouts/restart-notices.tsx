@@ -7,6 +7,7 @@ import type { RestartHold, Restarts } from '../../lib/contract/schemas/restarts.
 import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
 import { useMay } from '../shell/permissions.ts';
+import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { Button } from '../ui/button.tsx';
 import { Link } from '../ui/link.tsx';
 import { Notice } from '../ui/notice.tsx';
@@ -49,7 +50,8 @@ function HoldNotice({ hold: { namespace, service, status } }: { readonly hold: R
   const queries = useQueryClient();
   const { mutate, isPending, error } = useMutation({
     mutationFn: async () => client.restarts.release(namespace, { service }),
-    onSettled: async () => queries.invalidateQueries({ queryKey: ['readers', namespace] }),
+    onSuccess: async () => showAcknowledged(queries, ['readers', namespace, { restarts: true }]),
+    onSettled: () => void queries.invalidateQueries({ queryKey: ['readers', namespace] }),
   });
   const release = (
     <Button size="sm" aria-disabled={isPending} aria-label={`Release ${service}`} onClick={() => (isPending ? undefined : mutate())}>

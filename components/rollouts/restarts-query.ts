@@ -21,6 +21,6 @@ export function restartsQuery({ client }: Reader, namespace: string | undefined)
     queryKey: ['readers', namespace, { restarts: true }],
     staleTime: 0,
     refetchInterval: ({ state }) => (isNotable(state.data?.data) ? BUSY_MS : IDLE_MS),
-    queryFn: async ({ signal }) => client.restarts.status({ namespace, signal, session: false }),
+    queryFn: async ({ signal }) => client.restarts.status({ namespace, signal }),
   };
 }

@@ -1,8 +1,7 @@
 'use client';
 
 import type { ReactElement } from 'react';
-import { firstGroup } from '../shell/live/cluster-summary.ts';
-import { useLive } from '../shell/live/live-provider.tsx';
+import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 import { Button } from '../ui/button.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { FIELD_NAMES, type FieldName, FIELDS } from './policy-fields.ts';
@@ -44,10 +43,7 @@ function Conflict({
 export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; readonly saving: PolicySave }): ReactElement {
   const { edited } = drafts;
   const { previews, findings, error, isPending, isBlocked, emergency, save } = saving;
-  const { status } = useLive();
-  const hasNoLeader = status !== null && firstGroup(status)?.leader === null;
   const errors = [
-    ...(hasNoLeader ? ['The cluster has no leader, so nothing can be saved now. Your changes are kept.'] : []),
     ...edited.flatMap(({ faults }) =>
       FIELD_NAMES.flatMap((name) => (faults[name] === undefined ? [] : [`Correct “${FIELDS[name].label}” first.`])),
     ),
@@ -58,6 +54,7 @@ export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; rea
     <section aria-label="Unsaved settings" className="flex shrink-0 flex-col gap-2 border-t border-accent/30 bg-surface px-4 py-2">
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the list must scroll by keyboard too */}
       <div tabIndex={0} className="scroll-thin flex max-h-[30dvh] flex-col gap-2 overflow-auto empty:hidden">
+        <OutageNotice />
         {edited.flatMap((one) =>
           one.conflicts.map((name) => <Conflict key={`${one.path} ${name}`} edited={one} name={name} drafts={drafts} />),
         )}
@@ -83,7 +80,7 @@ export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; rea
         </Field>
       )}
       <div className="flex flex-wrap items-center gap-2">
-        <Button look="primary" aria-disabled={isBlocked || hasNoLeader} onClick={hasNoLeader ? undefined : save}>
+        <Button look="primary" aria-disabled={isBlocked} onClick={save}>
           {isPending ? 'Saving' : findings.length === 0 ? 'Save' : 'Confirm and save'}
         </Button>
         <Button look="quiet" disabled={isPending} onClick={() => edited.map(({ path }) => drafts.discard(path))}>

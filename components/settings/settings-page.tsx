@@ -8,6 +8,7 @@ import { EnvironmentBadge, EnvironmentLine } from '../policies/environment.tsx';
 import { paths } from '../shell/paths.ts';
 import { useMay } from '../shell/permissions.ts';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
+import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 import { formatNumber } from '../ui/format.ts';
 import { Link } from '../ui/link.tsx';
 import { Notice } from '../ui/notice.tsx';
@@ -59,6 +60,7 @@ export function SettingsPage({ path }: { readonly path: string }): ReactElement 
       </div>
       <div className="scroll-thin relative min-h-0 flex-1 overflow-auto bg-ground p-4">
         <fieldset disabled={saving.isPending} className="mx-auto flex max-w-6xl min-w-0 flex-col gap-4">
+          {administers && drafts.edited.length === 0 ? <OutageNotice /> : null}
           <Panel title="Rules by environment" flush>
             <RulesGrid path={path} namespaces={rows.slice(0, ROWS_MAX)} drafts={drafts} />
             {rows.length > ROWS_MAX ? (

@@ -6,6 +6,8 @@ import { isConfmanError } from '../../lib/client/errors.ts';
 import type { PolicyChange } from '../../lib/contract/schemas/policies.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { keys } from '../shell/queries/keys.ts';
+import { afterSteps } from '../shell/writes/after-steps.ts';
+import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { pluralize } from '../ui/format.ts';
 import { toast } from '../ui/toast.ts';
 import type { EditedPolicy, PolicyDrafts } from './use-policy-drafts.ts';
@@ -13,6 +15,7 @@ import { truncateList } from '../../lib/kernel/truncate.ts';
 
 /** Pause in typing before a dry run. */
 const REST_MS = 400;
+const RETRY_MS = 2000;
 
 /** The result of a policy's dry run. */
 export type Preview = { readonly edited: EditedPolicy } & (
@@ -81,7 +84,13 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
     }
   };
   const dryRuns = { queryKey: ['policy-preview', content], queryFn: async () => Promise.all(edited.map(dryRun)), gcTime: 0 };
-  const { data } = useQuery({ ...dryRuns, enabled: isValid && rested === content, staleTime: Infinity });
+  const { data } = useQuery({
+    ...dryRuns,
+    enabled: isValid && rested === content,
+    staleTime: Infinity,
+    // The error of an outage must not outlast it.
+    refetchInterval: ({ state }) => (state.data?.some(({ error }) => isConfmanError(error) && error.retryable) === true ? RETRY_MS : false),
+  });
   const previews = isValid ? (data ?? []) : [];
   const [reason, setReason] = useState('');
   const isEmergency = previews.some(({ change }) => change?.links?.emergency === true);
@@ -95,24 +104,23 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
       if (all.some(({ error }) => error !== undefined)) return;
       if (!kindsOf(all).every((kind) => shown.has(kind))) return toast({ title: 'Not saved yet: check the new findings first' });
       const lagging = new Set<string>();
+      const saved: string[] = [];
       // A rule that moves between paths is added before it is removed.
       for (const { edited: one, change } of all.toSorted((a, b) => (a.change?.weaker.length ?? 0) - (b.change?.weaker.length ?? 0))) {
-        for (const group of (
-          await policies.put(one.path, one.policy, {
-            ...conditionOf(one),
-            confirm: change?.links?.protected === true ? one.path : shown.size > 0,
-            emergency,
-          })
-        ).data.pending)
-          lagging.add(group);
-        await reload();
+        const confirm = change?.links?.protected === true ? one.path : shown.size > 0;
+        const write = policies.put(one.path, one.policy, { ...conditionOf(one), confirm, emergency });
+        const { data: made } = await (saved.length === 0 ? write : afterSteps(`Saved: ${saved.join(', ')}. ${one.path}:`, write));
+        saved.push(one.path);
+        for (const group of made.pending) lagging.add(group);
+        await showAcknowledged(queries, keys.policies());
         discard(one.path);
       }
       setReason('');
-      await queries.invalidateQueries({ queryKey: keys.inherited() });
+      void showAcknowledged(queries, keys.inherited());
+      for (const queryKey of [['matrix'], ['requests']]) void queries.invalidateQueries({ queryKey });
       toast({ title: lagging.size === 0 ? 'Settings saved' : `Settings saved, but not in force yet in ${[...lagging].join(', ')}` });
     },
-    onError: reload,
+    onError: () => void reload(),
   });
   const isConflict = isConfmanError(mutation.error, 'version-conflict');
   return {

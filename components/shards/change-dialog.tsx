@@ -2,7 +2,7 @@
 
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement, ReactNode, RefObject } from 'react';
-import { useRef, useState } from 'react';
+import { useState } from 'react';
 import type { Mark } from './marks.ts';
 import { PlanView } from './plan-view.tsx';
 import type { FormError } from '../ui/form-dialog.tsx';
@@ -11,13 +11,14 @@ import { Notice } from '../ui/notice.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { toast } from '../ui/toast.ts';
 import { TypedName } from '../ui/typed-name.tsx';
-import { systemEnvironment } from '../../lib/client/environment.ts';
 import { ConfmanError } from '../../lib/client/errors.ts';
 import type { ShardOptions, ShardOutcome } from '../../lib/client/resources/shards.ts';
 import type { ConfmanClient } from '../../lib/client/create-client.ts';
 import type { Answer } from '../../lib/client/types.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
+import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
+import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { outcomeOf } from '../entries/editor/use-save.ts';
 
 /** Time limit for a change. It is longer than an election. */
@@ -148,22 +149,16 @@ function PlanPart({ plan, marks }: { readonly plan: Planning; readonly marks: Re
 function useChange(request: ShardRequest | null, done: string, onDone: () => void) {
   const { reader } = useConsole();
   const queries = useQueryClient();
-  const sent = useRef<{ readonly id: string; readonly idempotencyKey: string } | null>(null);
+  const idempotent = useIdempotent();
   return useMutation({
     mutationFn: async () => {
       if (request === null) throw new TypeError('there is nothing to ask for');
-      if (sent.current?.id !== request.id) sent.current = { id: request.id, idempotencyKey: systemEnvironment.uniqueId() };
-      return request.ask(reader.client.shards, { idempotencyKey: sent.current.idempotencyKey, timeoutMs: CHANGE_MS });
+      return idempotent(request.id, async (options) => request.ask(reader.client.shards, { ...options, timeoutMs: CHANGE_MS }));
     },
     onSuccess: () => {
-      void queries.invalidateQueries({ queryKey: keys.registry() });
-      void queries.invalidateQueries({ queryKey: ['placement'] });
+      for (const queryKey of [keys.registry(), ['placement']]) void showAcknowledged(queries, queryKey);
       toast({ title: done, look: 'ok' });
       onDone();
-    },
-    onError: (error) => {
-      // A refused request may succeed later, so the next attempt gets a new idempotency key.
-      if (outcomeOf(error).kind === 'refused') sent.current = null;
     },
   });
 }

@@ -15,7 +15,7 @@ import { Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { namespaceFault } from '../../lib/contract/names.ts';
 import type { ShardPlacement } from '../../lib/contract/schemas/shards.ts';
-import { placementQuery } from './queries.ts';
+import { placementQuery } from '../shell/queries/placement.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';

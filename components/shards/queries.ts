@@ -19,17 +19,8 @@ function isBusy({ moves, groups }: Registry): boolean {
 export function registryQuery(reader: Reader) {
   return queryOptions({
     queryKey: keys.registry(),
-    queryFn: ({ client, queryKey, signal }) => reader.client.shards.registry({ ...reader.options(failuresOf(client, queryKey)), signal }),
+    queryFn: ({ signal }) => reader.client.shards.registry({ ...reader.options(null), signal }),
     refetchInterval: ({ state }) => (state.data !== undefined && isBusy(state.data.data) ? BUSY_MS : IDLE_MS),
-  });
-}
-
-/** Query for the group of a namespace, and the reason. */
-export function placementQuery(reader: Reader, namespace: string) {
-  return queryOptions({
-    queryKey: keys.placement(namespace),
-    queryFn: ({ client, queryKey, signal }) =>
-      reader.client.shards.placement(namespace, { ...reader.options(failuresOf(client, queryKey)), signal }),
   });
 }
 

@@ -20,8 +20,6 @@ import { watchSession } from './sign-in/watch-session.ts';
 /** Maximum waiting time of the first attempt. It is short, so that the page can soon show what it waits for. Later attempts wait longer. */
 const FIRST_WAIT_MS = 300;
 const WAIT_MS = 1500;
-/** Maximum waiting time of a read that is not retried. It differs from `WAIT_MS`, so the read shares no other's wait. */
-const ONLY_WAIT_MS = 2000;
 /** Maximum waiting time of a linearizable read, which needs an answer from a quorum. */
 const QUORUM_WAIT_MS = 5000;
 
@@ -126,8 +124,9 @@ export function ConsoleProvider({
         options: (failures) => {
           const { mode, node } = choiceNow.current;
           const options = { restricted: 'omit', ...(mode === 'session' ? {} : { consistency: mode }) } as const;
-          if (nodeBehind(clusterId) !== null) return options;
-          return { ...options, maxWaitMs: waitMsOf(failures, mode === 'linearizable'), node: node ?? undefined };
+          if (failures === null || nodeBehind(clusterId) !== null) return options;
+          const maxWaitMs = failures > 0 ? WAIT_MS : mode === 'linearizable' ? QUORUM_WAIT_MS : FIRST_WAIT_MS;
+          return { ...options, maxWaitMs, node: node ?? undefined };
         },
       },
       readFromLeader: async (node) => {
@@ -161,12 +160,6 @@ export function ConsoleProvider({
       </SignInWhenEnded>
     </Context>
   );
-}
-
-function waitMsOf(failures: number | null, isLinearizable: boolean): number {
-  if (failures !== null && failures > 0) return WAIT_MS;
-  if (isLinearizable) return QUORUM_WAIT_MS;
-  return failures === null ? ONLY_WAIT_MS : FIRST_WAIT_MS;
 }
 
 /**

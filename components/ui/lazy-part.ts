@@ -28,6 +28,11 @@ function partOf<P extends object>(load: () => Promise<ComponentType<P>>, report:
   return Object.assign(part, { preload: () => void load().catch(() => undefined) });
 }
 
+/** Loads code that no first load needs, however many attempts that takes. */
+export async function loadQuietly<T>(load: () => Promise<T>): Promise<T> {
+  return loadWithRetry(load, () => () => undefined);
+}
+
 /** Loads a part, however many attempts that takes. Each one begins after a pause, or when the reader asks for it. */
 export async function loadWithRetry<T>(load: () => Promise<T>, report: typeof reportMissing): Promise<T> {
   let hurry = (): void => undefined;

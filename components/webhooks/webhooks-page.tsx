@@ -1,6 +1,6 @@
 'use client';
 
-import { useMutation, useQuery } from '@tanstack/react-query';
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { Plus } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { Suspense, useState } from 'react';
@@ -8,8 +8,12 @@ import { Button } from '../ui/button.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { Page } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
+import type { WriteOptions } from '../../lib/client/types.ts';
 import type { Webhook, WebhookChange } from '../../lib/contract/schemas/webhooks.ts';
 import { useConsole } from '../shell/console-provider.tsx';
+import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
+import { useIdempotent } from '../shell/writes/use-idempotent.ts';
+import { keys } from '../shell/queries/keys.ts';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
 import { WebhookCard } from './webhook-card.tsx';
@@ -31,7 +35,7 @@ const WebhookDialog = lazyPart(async () => (await import('./webhook-dialog.tsx')
 const SecretDialog = lazyPart(async () => (await import('../identity/secret-dialog.tsx')).SecretDialog);
 const ConfirmDialog = lazyPart(async () => (await import('../ui/confirm-dialog.tsx')).ConfirmDialog);
 
-const QUERY_KEY = ['webhooks'] as const;
+const QUERY_KEY = keys.webhooks();
 const REFRESH_MS = 2_500;
 
 type Open =
@@ -43,11 +47,15 @@ export function WebhooksPage(): ReactElement {
   const { webhooks } = useConsole().reader.client;
   const list = useQuery({ queryKey: QUERY_KEY, queryFn: ({ signal }) => webhooks.list({ signal }), refetchInterval: REFRESH_MS });
   const [open, setOpen] = useState<Open | null>(null);
+  const queries = useQueryClient();
+  const idempotent = useIdempotent();
+  const onChanged = async (): Promise<void> => showAcknowledged(queries, QUERY_KEY);
   const change = useMutation({
-    mutationFn: (send: () => Promise<{ readonly data: WebhookChange }>) => send(),
-    onSuccess: async ({ data }) => {
+    mutationFn: async ([input, send]: [unknown, (options: WriteOptions) => Promise<{ readonly data: WebhookChange }>]) =>
+      idempotent(input, send),
+    onSuccess: ({ data }) => {
       setOpen(data.secret === null ? null : { kind: 'secret', change: data });
-      await list.refetch();
+      void onChanged();
     },
   });
   const show = (next: Open | null): void => {
@@ -71,7 +79,7 @@ export function WebhooksPage(): ReactElement {
       {hooks?.length === 0 ? <p className="text-ink-soft">No webhooks yet.</p> : null}
       <div className="flex flex-col gap-4">
         {hooks?.map((hook) => (
-          <WebhookCard key={hook.name} hook={hook} onOpen={(kind) => show({ kind, hook })} onChanged={() => list.refetch()} />
+          <WebhookCard key={hook.name} hook={hook} onOpen={(kind) => show({ kind, hook })} onChanged={onChanged} />
         ))}
       </div>
       <Suspense>
@@ -81,9 +89,14 @@ export function WebhooksPage(): ReactElement {
             pending={change.isPending}
             error={change.error?.message ?? null}
             onSubmit={(name, body) =>
-              change.mutate(() =>
-                webhooks.put(name, body, open.hook === null ? { ifNoneMatch: '*' } : { ifMatch: String(open.hook.revision) }),
-              )
+              change.mutate([
+                [name, body, open.hook?.revision],
+                async (options) =>
+                  webhooks.put(name, body, {
+                    ...options,
+                    ...(open.hook === null ? { ifNoneMatch: '*' } : { ifMatch: String(open.hook.revision) }),
+                  }),
+              ])
             }
             onClose={() => show(null)}
           />
@@ -96,7 +109,12 @@ export function WebhooksPage(): ReactElement {
             danger={open.kind === 'delete'}
             pending={change.isPending}
             error={change.error === null ? null : { title: 'The request failed', body: change.error.message }}
-            onSubmit={() => change.mutate(() => webhooks[open.kind](open.hook.name))}
+            onSubmit={() =>
+              change.mutate([
+                [open.kind, open.hook.name, open.hook.revision],
+                async (options) => webhooks[open.kind](open.hook.name, options),
+              ])
+            }
             onClose={() => show(null)}
           >
             <p>{CONFIRMATIONS[open.kind].body}</p>

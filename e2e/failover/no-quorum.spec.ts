@@ -10,7 +10,8 @@ test('tells the truth about a save without a quorum, keeps the text, and saves i
   as,
   api,
   namespace,
-}) => {
+  browser,
+}, info) => {
   test.slow();
   await api.client.config.put(namespace, 'limit', { value: 'old' });
   const page = await as('editor');
@@ -20,19 +21,33 @@ test('tells the truth about a save without a quorum, keeps the text, and saves i
   await entry.replaceValue('new');
   const settings = new SettingsPage(await as('admin', { at: paths.settings(namespace) }));
   await settings.field('Label').fill('kept');
+  const operations = [{ op: 'put', key: 'pool', value: '1' } as const];
+  const { data: proposed } = await api.client.changeRequests.create(namespace, { title: 'Add a pool', operations });
+  const request = await as('admin', { at: paths.request(proposed) });
+  await expect(request.getByRole('main')).toContainText('Ready to publish');
+  const signIn = await (await browser.newContext()).newPage();
+  await signIn.goto(`${api.cluster.node('n1').url}${paths.signIn()}`);
   await api.cutAll(true);
   try {
+    const outage = 'Cannot save: 2 of 3 nodes are unreachable';
     await expect(shell.strip).toContainText('Unavailable');
-    await expect(settings.unsaved).toContainText('The cluster has no leader');
-    await entry.reviewAndSave();
-    await expect(entry.review.getByRole('alert')).toContainText(
-      /Not saved: the cluster has no leader right now|may or may not have been saved/,
-    );
+    for (const place of [settings.unsaved, request.getByRole('main'), page.getByRole('main')]) await expect(place).toContainText(outage);
+    await expect(entry.freshness).toHaveText(/^n1 has no leader; values may be (?:outdated|[1-9]\d* s old)/);
+    await expect(signIn.getByText('n1 has no leader')).toBeVisible();
+    for (const [at, each] of [page, request, settings.page, signIn].entries())
+      await each.screenshot({ path: info.outputPath(`${at}.png`) });
+    await entry.reviewButton.click();
+    await expect(entry.review).toContainText(outage);
+    await entry.save.click();
+    await expect(entry.review.getByRole('alert')).toContainText('Not saved: the cluster has no leader');
+    await page.screenshot({ path: info.outputPath('review.png') });
     await expect(entry.diff).toContainText('new');
   } finally {
     await api.cutAll(false);
   }
   await expect(shell.strip).toContainText('Healthy');
+  await expect(signIn.getByText('n1 has no leader')).toBeHidden();
+  await signIn.context().close();
   await entry.settle();
   const data = await api.entry(namespace, 'limit');
   expect(data).toMatchObject({ value: 'new', revision: 2 });

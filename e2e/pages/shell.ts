@@ -36,6 +36,12 @@ export class Shell {
     return this.palette.locator('[role=option][data-highlighted]');
   }
 
+  /** Loads a page, and waits until it responds to clicks. */
+  async open(path: string): Promise<void> {
+    await this.#page.goto(path);
+    await expect(this.strip).toContainText('live');
+  }
+
   /** Opens the palette by its key, and types. A page that is live has come to life: before that nobody hears the key. */
   async command(typed: string): Promise<void> {
     await expect(this.strip).toContainText('live');

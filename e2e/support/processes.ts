@@ -45,4 +45,4 @@ export function testOnProcesses(
  * Tests on one cluster of three nodes, with a fourth that may join, for all files that name this: starting nodes is much of what they cost.
  * Each leaves three members that run. Groups stay, so the file that makes some comes last.
  */
-export const test = testOnProcesses({ nodes: 4, joining: 1 });
+export const test = testOnProcesses({ nodes: 4, joining: 1 }, () => ({ CONFMAN_WEBHOOK_ALLOW: '127.0.0.1' }));

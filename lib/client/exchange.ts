@@ -14,7 +14,6 @@ import { ConfmanError, errorOfAnswer, isAbsence } from './errors.ts';
 import { explainDropped, explainsLess, withNoLeader } from './explain-failure.ts';
 import { attemptOnce, openStream } from './http.ts';
 import { metaOfKept } from './meta.ts';
-import { openDownload } from './open-download.ts';
 import { acceptsCached, headersOf } from './request.ts';
 import { Session } from './session.ts';
 import { mayHaveTakenEffect, RETRY_MS_MIN, WAIT_MS_DEFAULT, withUnknownOutcome } from './write-outcome.ts';
@@ -246,6 +245,7 @@ export class Exchange {
    * @throws ConfmanError when no attempt succeeds
    */
   async download(request: ReadRequest, deadline: Deadline): Promise<OpenStream & { readonly endpoint: string }> {
+    const { openDownload } = await import('./open-download.ts');
     const failed = new Set<string>();
     let noQuorum = false;
     return this.#attemptsOf(

@@ -2,7 +2,7 @@ import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { firstGroup } from '@/components/shell/live/cluster-summary.ts';
-import { clusterAuditQuery, journalsQuery } from '@/components/cluster/queries.ts';
+import { clusterAuditQuery, journalQuery } from '@/components/cluster/queries.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { firstStatus } from '@/app/_server/first-status.ts';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
@@ -17,10 +17,9 @@ export default async function Page(): Promise<ReactElement> {
   const group = status === null ? undefined : firstGroup(status)?.id;
   // A node that does not answer at once would delay the page, so the browser asks it instead.
   const nodes = status?.nodes.filter(({ state, ageMs }) => state === 'live' && ageMs === 0).map(({ id }) => id) ?? [];
-  const complete = status !== null && nodes.length === status.nodes.length;
   await Promise.all([
     failureOf(queries.query(clusterAuditQuery(reader))),
-    ...(group === undefined || !complete ? [] : [failureOf(queries.query(journalsQuery(reader, group, nodes)))]),
+    ...(group === undefined ? [] : nodes.map(async (node) => failureOf(queries.query(journalQuery(reader, group, node))))),
   ]);
   return (
     <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>

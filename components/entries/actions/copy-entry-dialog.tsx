@@ -22,6 +22,7 @@ import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { UNMASKED_WARNING, UNRESTRICTED_COPY_WARNING } from './strings.ts';
 import { LATEST } from '../../shell/queries/reader.ts';
+import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 
 export interface CopyEntryProps {
   readonly rename: boolean;
@@ -66,11 +67,13 @@ export function CopyEntry({ rename, namespace, entryKey, onChanged, onClose }: C
     });
     if (rename) edits.push({ namespace, key: entryKey, before: entry, after: null });
   }
-  const keepMarks = async (): Promise<void> => {
+  const keepMarks = async (report: (done: string) => void): Promise<void> => {
     if (!administers || !(unmasked || unpinned)) return;
-    if (unmasked) await addPattern(reader, target, 'secret', key);
-    if (unpinned) await addPattern(reader, target, 'own', key);
-    await queries.invalidateQueries({ queryKey: keys.policies() });
+    for (const list of [...(unmasked ? (['secret'] as const) : []), ...(unpinned ? (['own'] as const) : [])]) {
+      await addPattern(reader, target, list, key);
+      report(`Marked ${key} as ${list === 'own' ? 'environment-specific' : list}.`);
+    }
+    await showAcknowledged(queries, keys.policies());
   };
   return (
     <Review

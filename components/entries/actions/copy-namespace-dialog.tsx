@@ -16,13 +16,17 @@ import { paths } from '../../shell/paths.ts';
 import { CheckField, NameField } from '../../ui/form-fields.tsx';
 import { toast } from '../../ui/toast.ts';
 import { namespaceFault } from '../../../lib/contract/names.ts';
-import { isRestrictedKey } from '../../../lib/contract/policy.ts';
+import type { Namespace } from '../../../lib/contract/model.ts';
+import { isRestrictedKey, type PolicyContent } from '../../../lib/contract/policy.ts';
 import { isSecretKey, masksAmong } from '../../../lib/contract/secrets.ts';
 import { unlessMissing } from '../queries/change.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { NAMESPACE_EXISTS, UNMASKED_WARNING, UNRESTRICTED_COPY_WARNING } from './strings.ts';
 import { reachText } from '../../../lib/contract/reach-text.ts';
 import { LATEST, type Reader } from '../../shell/queries/reader.ts';
+import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
+import type { AnswerMeta } from '../../../lib/client/types.ts';
+import { useOwnWrite } from '../review/use-own-write.ts';
 
 const IS_SOURCE = 'Other namespaces inherit from this one, so it cannot be renamed. Duplicate it, and link them to the copy.';
 const UNDER_REVIEW = 'A namespace cannot be renamed from or to a path that requires approval or rollouts. Duplicate it instead.';
@@ -40,17 +44,19 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
   const router = useRouter();
   const queries = useQueryClient();
   const policyOf = usePolicyOf();
+  const wrote = useOwnWrite();
   const start = namespace.slice(0, namespace.lastIndexOf('/') + 1);
   const [target, setTarget] = useState(start);
   const [withSecrets, setWithSecrets] = useState(true);
   const may = useMayIn();
   const administers = may('admin', target);
-  const isShared = usePolicies().get(namespace)?.sharedWith !== undefined;
+  const listed = usePolicies();
+  const isShared = listed.get(namespace)?.sharedWith !== undefined;
   const { data, notice } = useSnapshot(async ({ client }) => ({
     about: (await namespaces.get(namespace, LATEST)).data,
     policy: (await policies.get(namespace, LATEST)).data,
     isSource: rename && isShared && reachText((await client.inheritance.reach(namespace, { ...LATEST, keys: [] })).data) !== null,
-    taken: (await namespaces.list({ limit: 1000 }).all()).map((each) => each.namespace),
+    existing: await namespaces.list({ limit: 1000 }).all(),
     entries: await client.config.list(namespace, { limit: 1000, restricted: 'omit' }).all(),
   }));
   // The source must not be deleted while its copy is only proposed.
@@ -58,14 +64,11 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     [useNeedsApproval(), useNeedsRollout()].some((needs) => [namespace, target].some((one) => needs(one) || needs(one, data?.entries))) &&
     rename;
   const obstacle = data?.isSource === true ? IS_SOURCE : underReview ? UNDER_REVIEW : null;
+  const isTaken = data !== undefined && !isFree(target, data.about, data.existing, listed.get(target));
   const fault =
     obstacle ??
     namespaceFault(target) ??
-    (data?.taken.includes(target) === true
-      ? NAMESPACE_EXISTS
-      : may(rename ? 'admin' : 'editor', target)
-        ? null
-        : `You do not have permission to create ${target}`);
+    (isTaken ? NAMESPACE_EXISTS : may(rename ? 'admin' : 'editor', target) ? null : `You do not have permission to create ${target}`);
   const edits = useMemo((): readonly Edit[] => {
     if (data === undefined || fault !== null) return [];
     const [source, destination] = [masksAmong(policyOf(namespace), data.entries), masksAmong(policyOf(target), data.entries)];
@@ -86,9 +89,11 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     });
   }, [data, fault, policyOf, namespace, target, administers, rename, withSecrets]);
 
-  const prepare = async (): Promise<void> => {
+  const prepare = async (report: (done: string) => void): Promise<void> => {
     if (!administers || data === undefined) return;
-    await namespaces.put(target, { description: data.about.description, owner: data.about.owner });
+    const { data: record, meta } = await namespaces.put(target, { description: data.about.description, owner: data.about.owner });
+    wrote(meta, { namespace: target, revisions: [], record });
+    report(`Created ${target}.`);
     // Patterns that the target does not inherit become part of its own policy.
     const [source, destination] = [policyOf(namespace), policyOf(target)];
     const lost = (list: 'own' | 'secret' | 'restricted'): string[] =>
@@ -99,19 +104,24 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       ...carried,
       // The target's own policy may already protect namespaces below it.
       ...policy,
-      ...(policy.schemas && carried?.schemas ? { schemas: [...policy.schemas, ...carried.schemas] } : {}),
+      ...(policy.schemas && carried?.schemas ? { schemas: distinct([...policy.schemas, ...carried.schemas]) } : {}),
       except: policy.except,
       review: policy.review ?? (carried?.review && { ...carried.review, except: undefined }),
       own: [...new Set([...(policy.own ?? []), ...lost('own')])],
       secret: [...new Set([...(policy.secret ?? []), ...lost('secret')])],
       restricted: lost('restricted').length === 0 ? policy.restricted : [...new Set([...(policy.restricted ?? []), ...lost('restricted')])],
     }));
-    await queries.invalidateQueries({ queryKey: keys.policies() });
+    report('Copied its settings.');
+    await showAcknowledged(queries, keys.policies());
+  };
+  const finish = async (): Promise<void> => {
+    const meta = await deleteSource(reader, namespace);
+    if (meta !== null) wrote(meta, { namespace, revisions: null, record: null });
   };
   return (
     <Review
       {...(rename ? renameTexts(namespace, target) : duplicateTexts(namespace, target))}
-      {...(rename ? { deletes: namespace, finish: async () => deleteSource(reader, namespace) } : {})}
+      {...(rename ? { deletes: namespace, finish } : {})}
       edits={edits}
       ready={data !== undefined && fault === null && (administers || edits.length > 0)}
       indivisible
@@ -131,14 +141,30 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
   );
 }
 
-async function deleteSource(reader: Reader, namespace: string): Promise<void> {
+/** An attempt that has stopped before the first entry leaves an empty copy, with which the next one continues. */
+function isFree(target: string, source: Namespace, existing: readonly Namespace[], policy: PolicyContent | undefined): boolean {
+  const found = existing.find(({ namespace }) => namespace === target);
+  if (found === undefined) return true;
+  const isCopy = target !== source.namespace && found.description === source.description && found.owner === source.owner;
+  return isCopy && found.entries === 0 && policy?.inherits === undefined;
+}
+
+function distinct<T>(items: readonly T[]): T[] {
+  return [...new Map(items.map((item) => [JSON.stringify(item), item])).values()];
+}
+
+/** @returns null if nothing was deleted */
+async function deleteSource(reader: Reader, namespace: string): Promise<AnswerMeta | null> {
   const { namespaces, policies } = reader.client;
   const left = await unlessMissing(namespaces.get(namespace, LATEST));
-  if (left === null) return;
-  if (left.entries > 0) return toast({ look: 'bad', title: `${namespace} was not deleted, because it got new keys during the rename` });
+  if (left === null) return null;
+  if (left.entries > 0) {
+    toast({ look: 'bad', title: `${namespace} was not deleted, because it got new keys during the rename` });
+    return null;
+  }
   if ((await policies.get(namespace, LATEST)).data.own?.policy?.inherits !== undefined)
     await updatePolicy(reader, namespace, (policy) => ({ ...policy, inherits: undefined }));
-  await namespaces.delete(namespace, { confirm: namespace });
+  return (await namespaces.delete(namespace, { confirm: namespace })).meta;
 }
 
 function renameTexts(from: string, to: string): Record<'title' | 'lead' | 'message' | 'submit' | 'done', string> {

@@ -8,6 +8,7 @@ import { ConfmanError } from '../../../lib/client/errors.ts';
 import { refreshAfterWrite } from '../review/submit.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
+import { LATEST } from '../../shell/queries/reader.ts';
 import { NAMESPACE_EXISTS } from './strings.ts';
 
 export interface CreateNamespaceProps {
@@ -40,7 +41,7 @@ export function CreateNamespace({ parent, noun = 'namespace', onClose, onCreated
 
   async function exists(namespace: string): Promise<boolean> {
     try {
-      await reader.client.namespaces.get(namespace, reader.options(null));
+      await reader.client.namespaces.get(namespace, LATEST);
       return true;
     } catch (error) {
       if (error instanceof ConfmanError && error.status === 404) return false;

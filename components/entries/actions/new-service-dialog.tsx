@@ -20,6 +20,7 @@ import { namespaceFault } from '../../../lib/contract/names.ts';
 import { importEdits } from '../../../lib/changes/import-edits.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { LATEST } from '../../shell/queries/reader.ts';
+import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 
 /** Creates the environments of a service, optionally from a file, and continues to the Connect dialog. */
 export function NewService({ parent, onClose }: { readonly parent: string; readonly onClose: () => void }): ReactElement {
@@ -37,7 +38,11 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
     [listed, service],
   );
   const production = environments.filter(isProduction);
-  const taken = existing?.find(({ namespace }) => environments.includes(namespace));
+  const policies = usePolicies();
+  // An attempt that has stopped halfway may have left empty environments.
+  const taken = existing?.find(
+    ({ namespace, entries }) => (entries > 0 || policies.get(namespace)?.inherits !== undefined) && environments.includes(namespace),
+  );
   const nameFault = namespaceFault(service) ?? (taken === undefined ? null : `${taken.namespace} already exists`);
   const listFault =
     environments.length === 0
@@ -46,7 +51,6 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
         ? (environments.map(namespaceFault).find(Boolean) ?? null)
         : null;
   const valid = existing !== undefined && nameFault === null && listFault === null;
-  const policies = usePolicies();
   const { separator } = preview;
   const edits = useMemo(
     () =>
@@ -54,14 +58,19 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
     [valid, environments, preview.plan, separator, policies],
   );
   const wrote = useOwnWrite();
-  const prepare = async (): Promise<void> => {
-    for (const namespace of environments) {
+  const prepare = async (report: (done: string) => void): Promise<void> => {
+    // Production is protected before it exists, in case a later step fails.
+    for (const namespace of labelled ? production : []) {
+      await updatePolicy(reader, namespace, (policy) => ({ ...policy, label: 'production', colour: 'red', protected: true }));
+      report(`Protected ${namespace}.`);
+      await showAcknowledged(queries, keys.policies());
+    }
+    for (const namespace of environments.filter((name) => !existing?.some((one) => one.namespace === name))) {
       const { data, meta } = await reader.client.namespaces.put(namespace);
       wrote(meta, { namespace, revisions: [], record: data });
+      report(`Created ${namespace}.`);
     }
-    for (const namespace of labelled ? production : [])
-      await updatePolicy(reader, namespace, (policy) => ({ ...policy, label: 'production', colour: 'red', protected: true }));
-    for (const queryKey of [keys.policies(), keys.namespaces()]) void queries.invalidateQueries({ queryKey });
+    void queries.invalidateQueries({ queryKey: keys.namespaces() });
   };
   return (
     <Review

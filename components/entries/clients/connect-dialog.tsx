@@ -1,9 +1,12 @@
 'use client';
 
-import { useMutation } from '@tanstack/react-query';
+import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { Copy } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { useRef, useState } from 'react';
+import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
+import { useIdempotent } from '../../shell/writes/use-idempotent.ts';
+import { keys } from '../../shell/queries/keys.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { usePolicies } from '../../policies/environment.tsx';
 import { paths } from '../../shell/paths.ts';
@@ -52,21 +55,27 @@ export function ConnectDialog({
     session,
   } = useConsole();
   const administers = useMayAct();
+  const queries = useQueryClient();
   const field = useRef<HTMLInputElement>(null);
   const [namespace, setNamespace] = useState(environments[0] ?? '');
   const [apiKeys, setApiKeys] = useState<ReadonlyMap<string, string>>(new Map());
   const key = apiKeys.get(namespace) ?? '';
   const setKey = (next: string): void => setApiKeys((before) => new Map(before).set(namespace, next));
   const { restricted, reveals, setReveals } = useReveal(namespace);
+  const idempotent = useIdempotent();
   const create = useMutation({
     mutationFn: async () => {
-      const { data } = await client.keys.create({
-        name: `${namespace.replaceAll('/', '-').slice(-40)}-${Date.now().toString(36)}`,
-        role: 'viewer',
-        scope: [namespace],
-        ...(reveals === true ? { reveal: true } : {}),
+      const { data } = await idempotent([namespace, reveals], async (options) => {
+        // A retry needs the same name.
+        const name = `${namespace.replaceAll('/', '-').slice(-40)}-${options.idempotencyKey.slice(0, 8)}`;
+        return client.keys.create({ name, role: 'viewer', scope: [namespace], ...(reveals === true ? { reveal: true } : {}) }, options);
       });
-      setKey(data.secret ?? '');
+      void showAcknowledged(queries, keys.apiKeys());
+      if (data.secret === null)
+        throw new Error(
+          `The API key ${data.name} was created, but its secret was lost with an earlier response. Revoke it under Access, and create another one.`,
+        );
+      setKey(data.secret);
       return data.secret;
     },
   });

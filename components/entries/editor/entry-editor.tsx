@@ -26,6 +26,7 @@ import { DraftNotices } from './draft-notices.tsx';
 import type { OpenDialog } from './entry-dialogs.tsx';
 import { baseOf, EntryDialogs } from './entry-dialogs.tsx';
 import { useRolloutPreviews } from '../../rollouts/use-rollout-previews.ts';
+import { OutageNotice } from '../../shell/writes/outage-notice.tsx';
 import { RolloutNotices } from '../../rollouts/rollout-notice.tsx';
 
 export interface EntryEditorProps {
@@ -102,6 +103,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
         {about}
       </div>
       {notices}
+      {readOnly ? null : <OutageNotice namespaces={[namespace]} />}
       <RolloutNotices previews={rollouts} entries={[{ namespace, key: entryKey }]} />
       <DraftNotices
         readOnly={readOnly}

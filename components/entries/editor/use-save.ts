@@ -80,21 +80,15 @@ export function useSave(namespace: string, key: string): Saving {
 
 /** Converts the error of a write to its outcome. */
 export function outcomeOf(error: unknown): SaveOutcome {
-  if (!(error instanceof ConfmanError)) return { kind: 'unknown', message: error instanceof Error ? error.message : String(error) };
+  if (!(error instanceof ConfmanError))
+    return { kind: 'refused', code: 'unknown', message: error instanceof Error ? error.message : String(error), problem: null };
   const { code, message, problem } = error;
+  if (error.outcomeUnknown) return { kind: 'unknown', message };
   switch (code) {
     case 'version-conflict':
       return { kind: 'conflict', current: problem?.current ?? null };
     case 'unauthenticated':
       return { kind: 'signed-out' };
-    // The request may have been sent, but there was no answer, or none that tells the result.
-    case 'write-outcome-unknown':
-    case 'unreachable':
-    case 'deadline':
-    case 'invalid-answer':
-    case 'aborted':
-    case 'internal-error':
-      return { kind: 'unknown', message };
     default:
       return { kind: 'refused', code, message, problem };
   }

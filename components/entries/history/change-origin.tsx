@@ -26,8 +26,11 @@ export function useOrigins(namespace: string, events: readonly AuditEvent[]): (v
     queryKey: ['published-requests', namespace, newest],
     enabled: seesRequests && newest !== undefined,
     queryFn: async ({ signal }) =>
-      (await reader.client.changeRequests.list({ ...reader.options(1), namespace, state: 'published', limit: REQUESTS_MAX, signal }).page())
-        .data.items,
+      (
+        await reader.client.changeRequests
+          .list({ ...reader.options(null), namespace, state: 'published', limit: REQUESTS_MAX, signal })
+          .page()
+      ).data.items,
   });
   return (version) => {
     const event = publications.find((one) => one.version === version);

@@ -4,6 +4,8 @@ import { useMutation, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useState } from 'react';
 import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
+import { keys } from '../../shell/queries/keys.ts';
+import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { formatNumber, pluralize } from '../../ui/format.ts';
 import { MessageField } from '../../ui/message-field.tsx';
@@ -73,6 +75,7 @@ function PurgeForm({ newest, revision, onClose }: PurgeDialogProps): ReactElemen
     onSuccess: ({ pending }) => {
       dropPurged(queries);
       if (pending.length > 0) return;
+      void showAcknowledged(queries, keys.history(namespace, key));
       toast({
         title: `${pluralize(revisions.length, 'revision', 'revisions')} purged`,
         detail: 'The nodes now scrub their files. The cluster page shows the progress.',

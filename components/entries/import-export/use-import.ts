@@ -68,7 +68,7 @@ export function useImport(namespace: string | null): Importing {
   async function existing(signal: AbortSignal) {
     if (namespace === null) return [];
     try {
-      return await reader.client.config.list(namespace, { ...reader.options(1), values: true, limit: 1000, signal }).all();
+      return await reader.client.config.list(namespace, { ...reader.options(null), values: true, limit: 1000, signal }).all();
     } catch (error) {
       if (error instanceof ConfmanError && error.code === 'namespace-not-found') return [];
       throw error;

@@ -64,7 +64,7 @@ export function pastChangeQuery(
     queryKey: ['past-change', namespace, version],
     staleTime: Number.POSITIVE_INFINITY,
     queryFn: async ({ client, queryKey, signal }) => {
-      const options = { ...reader.options(failuresOf(client, queryKey)), signal };
+      const options = { ...reader.options(time === undefined ? null : failuresOf(client, queryKey)), signal };
       const span = time === undefined ? LATEST : { from: time, to: new Date(Date.parse(time) + 1).toISOString() };
       const events: AuditEvent[] = [];
       for await (const event of reader.client.audit({ ...options, ...span, namespace, limit: 1000 })) {

@@ -48,7 +48,6 @@ export async function refreshWhole(
   changed: readonly string[] | null,
 ): Promise<void> {
   const queryKey = keys.whole(namespace);
-  if (queries.getQueryData(queryKey) === undefined) return;
   if (changed === null || changed.length > KEYS_MAX) {
     await queries.invalidateQueries({ queryKey });
     return;

@@ -19,8 +19,8 @@ export interface Proposal {
   readonly deletes?: string | undefined;
   /** false if undoing the edits would not undo the whole change. */
   readonly undoable?: boolean | undefined;
-  /** Idempotent steps before and after the edits are saved. */
-  readonly prepare?: (() => Promise<void>) | undefined;
+  /** Idempotent steps before and after the edits are saved. `report` takes a sentence for each step that is done. */
+  readonly prepare?: ((report: (done: string) => void) => Promise<void>) | undefined;
   readonly finish?: (() => Promise<void>) | undefined;
   /** Called for edits that are saved or skipped, even if others fail later. */
   readonly onSettled?: ((edits: readonly Edit[]) => void) | undefined;

@@ -20,6 +20,7 @@ import type { Edit, EditBatch } from '../../../lib/changes/edit.ts';
 import { batchesOf, byNamespace } from '../../../lib/changes/edit.ts';
 import { RolloutNotices, type RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
 import { confirmDeletionLabel } from './strings.ts';
+import { OutageNotice } from '../../shell/writes/outage-notice.tsx';
 import { ReachNotice } from '../../inheritance/reach.tsx';
 
 /** What the user has chosen in a review, besides the message. */
@@ -103,6 +104,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         onKeyDown={(event) => (event.key === 'Enter' && (event.ctrlKey || event.metaKey) ? submit(event) : undefined)}
       >
         <div className="flex flex-col gap-2 px-4 pt-4 empty:hidden">
+          <OutageNotice namespaces={groups.map(({ namespace }) => namespace)} />
           {props.notices}
           <RolloutNotices previews={props.rollouts} entries={edits} />
           {locked ? null : <OverlapNotice edits={edits} />}

@@ -12,6 +12,7 @@ import { SaveFailure } from './save-failure.tsx';
 import { paths } from '../../shell/paths.ts';
 import { Button } from '../../ui/button.tsx';
 import { Notice } from '../../ui/notice.tsx';
+import { toast } from '../../ui/toast.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { PoliciesProvider } from '../../policies/policies-provider.tsx';
 import type { Proposal } from './proposal.ts';
@@ -58,6 +59,7 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
   const close = (): void => {
     onClose();
     if (saved.length > 0) toastSaved(saved, undefined, proposal.undoable);
+    if (run.prepared.length > 0) toast({ look: 'bad', title: 'Stopped before the end', detail: run.prepared.join(' ') });
   };
   return (
     <ReviewDialog
@@ -79,6 +81,12 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
           )}
           {kept === 0 ? null : (
             <Notice look="bad" live="polite" title={`${pluralize(kept, 'required key', 'required keys')} cannot be deleted.`} />
+          )}
+          {run.prepared.length === 0 || outcome.kind === 'saving' ? null : (
+            <Notice look="info" live="polite" title="Partly done. Trying again continues from here">
+              {run.prepared.join(' ')}
+              {proposal.deletes === undefined ? null : ` ${proposal.deletes} is deleted last.`}
+            </Notice>
           )}
           <RunProgress run={run} />
         </>

@@ -21,7 +21,7 @@ export function SaveFailure({ outcome, type, role, onRetry }: SaveFailureProps):
     outcome.kind === 'unknown'
       ? {
           title: 'This may or may not have been saved',
-          body: 'The response was lost. Check again: the same request is never carried out twice.',
+          body: 'It was not confirmed. Check again: the same request is never carried out twice.',
         }
       : refusal(outcome, type, role);
   return (
@@ -49,9 +49,10 @@ function refusal(
 ): { readonly title: string; readonly body: ReactNode } {
   switch (code) {
     case 'no-leader':
+    case 'read-index-timeout':
       return {
         title: 'Not saved: the cluster has no leader right now',
-        body: 'Electing a new leader takes a second or two. Your text is safe, so try again.',
+        body: 'Your text is safe. Try again when a majority of the nodes is back.',
       };
     case 'forbidden':
       return {
@@ -79,6 +80,6 @@ function refusal(
         body: 'You can still read and delete entries. Your text is safe until there is space again.',
       };
     default:
-      return { title: 'Something went wrong', body: message };
+      return { title: 'Not saved', body: message };
   }
 }

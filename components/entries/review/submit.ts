@@ -2,12 +2,10 @@
 
 import type { QueryClient } from '@tanstack/react-query';
 import { useQueryClient } from '@tanstack/react-query';
-import { useRef } from 'react';
 import type { EditBatch, SavedBatch } from '../../../lib/changes/edit.ts';
 import type { ReviewChoices } from './review-dialog.tsx';
 import { useNeedsApproval, usePolicyOf } from '../../policies/environment.tsx';
 import type { ConfmanClient } from '../../../lib/client/create-client.ts';
-import { systemEnvironment } from '../../../lib/client/environment.ts';
 import type { Answer, WriteOptions } from '../../../lib/client/types.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { isRestrictedKey } from '../../../lib/contract/policy.ts';
@@ -19,6 +17,8 @@ import { invalidateMatrices } from '../queries/matrix.ts';
 import type { SavedRevision } from '../queries/own-writes.ts';
 import { entryOf } from '../queries/own-writes.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
+import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
+import { useIdempotent } from '../../shell/writes/use-idempotent.ts';
 import { useOwnWrite } from './use-own-write.ts';
 import { toast } from '../../ui/toast.ts';
 
@@ -42,19 +42,19 @@ export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
   const needsApproval = useNeedsApproval();
   const policyOf = usePolicyOf();
   const wrote = useOwnWrite();
-  const sent = useRef<{ readonly body: string; readonly idempotencyKey: string } | null>(null);
+  const idempotent = useIdempotent();
   return async (submission) => {
     const { namespace, edits, message, draft, confirmed, rollout } = submission;
     const operations = edits.map(operationOf);
-    const body = JSON.stringify([namespace, operations, message, needsApproval(namespace, edits), draft]);
-    if (sent.current?.body !== body) sent.current = { body, idempotencyKey: systemEnvironment.uniqueId() };
-    const options = { idempotencyKey: sent.current.idempotencyKey, timeoutMs: TIMEOUT_MS };
+    const input = [namespace, operations, message, needsApproval(namespace, edits), draft];
+    const send = async <T>(call: (options: WriteOptions) => Promise<T>): Promise<T> =>
+      idempotent(input, async (options) => call({ ...options, timeoutMs: TIMEOUT_MS }));
     if (needsApproval(namespace, edits) || rollout !== undefined) {
       const publication = rollout === undefined ? undefined : { whenApproved: true, rollout };
       const confirm = confirmed.find((name) => name === namespace);
       const proposal = { namespace, operations, message, draft, publication };
-      const { receipt, replayed, failure } = await openChangeRequest(client, proposal, { ...options, confirm });
-      sent.current = null;
+      const { receipt, replayed, failure } = await send(async (options) => openChangeRequest(client, proposal, { ...options, confirm }));
+      void showAcknowledged(queries, ['requests', 'list']);
       // The request stays open, because its page offers the rollout again.
       if (failure !== undefined)
         toast({
@@ -63,8 +63,7 @@ export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
         });
       return { namespace, edits, request: receipt, version: receipt.version, revision: 0, replayed };
     }
-    const { data, meta } = await write(client, submission, options);
-    sent.current = null;
+    const { data, meta } = await send(async (options) => write(client, submission, options));
     const revisions = revisionsOf(submission, data, session.actor.name).map((revision) =>
       isRestrictedKey(policyOf(namespace), revision.key) ? { ...revision, value: null, restricted: true } : revision,
     );

@@ -21,6 +21,8 @@ export interface ChangeRun {
   /** Edits that are not saved yet, based on the latest known versions. */
   readonly remaining: readonly Edit[];
   readonly saved: readonly SavedBatch[];
+  /** What the proposal's `prepare` has done. */
+  readonly prepared: readonly string[];
   readonly outcome: SaveOutcome;
   /** Edit because of which the last batch was refused, if the response names one. */
   readonly culprit: Edit | null;
@@ -36,6 +38,7 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
   const queries = useQueryClient();
   const submit = useSubmit();
   const [saved, setSaved] = useState<readonly SavedBatch[]>([]);
+  const [prepared, setPrepared] = useState<readonly string[]>([]);
   const [outcome, setOutcome] = useState<SaveOutcome>({ kind: 'idle' });
   const [culprit, setCulprit] = useState<Edit | null>(null);
   const [skipped, setSkipped] = useState<readonly Edit[]>([]);
@@ -89,7 +92,7 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
     let sending: readonly Edit[] = [];
     try {
       const edits = await revealEdits(reader.client, remaining);
-      if (done.length === 0) await proposal.prepare?.();
+      if (done.length === 0) await proposal.prepare?.((step) => setPrepared((before) => [...new Set([...before, step])]));
       for (const batch of batchesOf(edits, proposal.deletes)) {
         if (stopped.current) {
           setOutcome({ kind: 'idle' });
@@ -118,6 +121,7 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
   return {
     remaining,
     saved,
+    prepared,
     outcome,
     culprit,
     save,

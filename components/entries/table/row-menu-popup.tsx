@@ -7,6 +7,8 @@ import { Clipboard, Copy, Eye, EyeOff, Link2, Lock, PencilLine, Pin, Trash2, Und
 import type { ReactElement } from 'react';
 import { DELETE_LEAD, deleteLabel, deleteTitle } from '../actions/strings.ts';
 import { openReview } from '../review/proposal.ts';
+import { afterSteps } from '../../shell/writes/after-steps.ts';
+import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { addPattern, updatePolicy } from '../../policies/policy-writes.ts';
 import { useMayIn } from '../../shell/permissions.ts';
@@ -110,9 +112,15 @@ function useMarks({ path, entryKey: key, cells }: RowMenuProps): readonly MenuPa
   const router = useRouter();
   // A pattern cannot name such a key without matching others.
   if (!may('admin', path) || /^!|\*/.test(key)) return [];
-  const saved = async (at: string): Promise<void> => {
-    await Promise.all([keys.policies(), ['matrix']].map(async (queryKey) => queries.invalidateQueries({ queryKey })));
-    toast({ title: `Settings of ${at} saved` });
+  const saveIn = async (targets: readonly string[], write: (at: string) => Promise<void>): Promise<void> => {
+    const saved: string[] = [];
+    for (const at of new Set(targets)) {
+      await (saved.length === 0 ? write(at) : afterSteps(`Saved: ${saved.join(', ')}. ${at}:`, write(at)));
+      saved.push(at);
+      await showAcknowledged(queries, keys.policies());
+    }
+    void queries.invalidateQueries({ queryKey: ['matrix'] });
+    toast({ title: `Settings of ${targets[0] ?? path} saved` });
   };
   const secret = cells.every(({ namespace, stored }) => stored === null || isSecretKey(policyOf(namespace), key, stored.value));
   const markSecret = async (): Promise<void> => {
@@ -122,16 +130,16 @@ function useMarks({ path, entryKey: key, cells }: RowMenuProps): readonly MenuPa
       .filter(({ from, value }) => isWithin(from, path) && matchesPattern(value.replace(/^!/, ''), key));
     const exemption = nearer.find(({ value }) => value.startsWith('!') && value !== `!${key}`);
     if (!secret && exemption !== undefined) throw new Error(`${key} is unmasked ${patternHint(exemption.value, exemption.from)}`);
-    for (const at of new Set([path, ...nearer.map(({ from }) => from)])) await addPattern(reader, at, 'secret', secret ? `!${key}` : key);
-    await saved(path);
+    await saveIn([path, ...nearer.map(({ from }) => from)], async (at) => addPattern(reader, at, 'secret', secret ? `!${key}` : key));
   };
   const own = cells.flatMap(({ namespace }) => policyOf(namespace).own).filter(({ value }) => matchesPattern(value, key));
   const fixed = own.find(({ value, from }) => value !== key || from === '' || !may('admin', from));
   const markOwn = async (): Promise<void> => {
-    if (own.length === 0) await addPattern(reader, path, 'own', key);
-    for (const at of new Set(own.map(({ from }) => from)))
-      await updatePolicy(reader, at, (policy) => ({ ...policy, own: policy.own?.filter((pattern) => pattern !== key) }));
-    await saved(own[0]?.from ?? path);
+    if (own.length === 0) return saveIn([path], async (at) => addPattern(reader, at, 'own', key));
+    return saveIn(
+      own.map(({ from }) => from),
+      async (at) => updatePolicy(reader, at, (policy) => ({ ...policy, own: policy.own?.filter((pattern) => pattern !== key) })),
+    );
   };
   return [
     { kind: 'line' },

@@ -8,7 +8,10 @@ import { catchUp } from './catch-up.ts';
 import { useConsole } from '../console-provider.tsx';
 import type { LiveState } from './live-stream.ts';
 import { LiveStream } from './live-stream.ts';
-import { LagProvider } from './lag-context.ts';
+import { useNow } from '../../ui/time.tsx';
+import { summarize } from './cluster-summary.ts';
+import type { Staleness } from './staleness.ts';
+import { stalenessOf } from './staleness.ts';
 
 const Context = createContext<LiveStream | null>(null);
 
@@ -17,6 +20,18 @@ export function useLive(): LiveState {
   const stream = useContext(Context);
   if (stream === null) throw new Error('useLive is for pages below the console layout');
   return useSyncExternalStore(stream.subscribe, stream.state, stream.state);
+}
+
+/** Returns a function for a node's current commit lag, as in the status strip; null if it is unknown, undefined without a status. */
+export function useLagOf(): (node: string) => number | null | undefined {
+  const { status, connection } = useLive();
+  return (node) =>
+    connection === 'lost' ? null : status === null ? undefined : (summarize(status).nodes.find(({ id }) => id === node)?.lag ?? null);
+}
+
+/** Returns why this page may miss changes in some groups, by default in any; null if its node is current. */
+export function useStaleness(groups?: readonly string[]): Staleness | null {
+  return stalenessOf(useLive(), useNow(1000), groups);
 }
 
 /** Calls `onEvent` for every event of the stream, no matter which tab holds it. */
@@ -52,10 +67,5 @@ export function LiveProvider({
     return () => ending.abort();
   }, [stream]);
 
-  const { status, connection } = useSyncExternalStore(stream.subscribe, stream.state, stream.state);
-  return (
-    <Context value={stream}>
-      <LagProvider value={connection === 'lost' ? null : status}>{children}</LagProvider>
-    </Context>
-  );
+  return <Context value={stream}>{children}</Context>;
 }

@@ -1,9 +1,9 @@
+import { loadQuietly } from '../../ui/lazy-part.ts';
+
 /** Time in which other tabs have to answer. They need a few milliseconds, or longer if they are busy. */
 const ANSWER_MS = 250;
 /** Interval at which a waiting tab checks that another one still holds the turn. */
 const CHECK_MS = 2_000;
-
-type Message = { readonly type: 'ask' | 'held' | 'left'; readonly id: string };
 
 export interface TurnOptions {
   /** The browser's own locks. They are missing on pages that were loaded without HTTPS from another machine. */
@@ -33,90 +33,7 @@ export async function runInElectedTab(
     }
     return;
   }
-  if (typeof BroadcastChannel === 'undefined') await hold(signal);
-  else await new Turn(new BroadcastChannel(`${name}-turn`), signal, answerMs, checkMs).run(hold);
-}
-
-/**
- * Decides by messages between the tabs which one holds the turn. A tab that hears no other takes it. If two take it at once, the one with
- * the lower id keeps it.
- */
-class Turn {
-  readonly #id = Math.random().toString(36).slice(2);
-  readonly #channel: BroadcastChannel;
-  readonly #signal: AbortSignal;
-  readonly #answerMs: number;
-  readonly #checkMs: number;
-  #holding: AbortController | null = null;
-  /** Whether another tab holds the turn, or has priority. */
-  #taken = false;
-  #wake = (): void => undefined;
-
-  constructor(channel: BroadcastChannel, signal: AbortSignal, answerMs: number, checkMs: number) {
-    this.#channel = channel;
-    this.#signal = signal;
-    this.#answerMs = answerMs;
-    this.#checkMs = checkMs;
-  }
-
-  async run(hold: (signal: AbortSignal) => Promise<void>): Promise<void> {
-    const onMessage = ({ data }: MessageEvent<Message>): void => this.#hear(data);
-    const onAbort = (): void => {
-      this.#holding?.abort();
-      this.#wake();
-    };
-    this.#channel.addEventListener('message', onMessage);
-    this.#signal.addEventListener('abort', onAbort, { once: true });
-    try {
-      while (!this.#signal.aborted) {
-        this.#taken = false;
-        this.#tell('ask');
-        await this.#rest(this.#answerMs);
-        if (this.#signal.aborted) break;
-        if (this.#taken) {
-          await this.#rest(this.#checkMs);
-          continue;
-        }
-        this.#holding = new AbortController();
-        this.#tell('held');
-        await hold(this.#holding.signal);
-        this.#holding = null;
-        this.#tell('left');
-      }
-    } finally {
-      this.#channel.removeEventListener('message', onMessage);
-      this.#channel.close();
-    }
-  }
-
-  #tell(type: Message['type']): void {
-    this.#channel.postMessage({ type, id: this.#id } satisfies Message);
-  }
-
-  #hear({ type, id }: Message): void {
-    switch (type) {
-      case 'ask':
-        if (this.#holding !== null) this.#tell('held');
-        else if (id < this.#id) this.#taken = true;
-        return;
-      case 'held':
-        if (this.#holding === null) this.#taken = true;
-        else if (id < this.#id) this.#holding.abort();
-        else this.#tell('held');
-        return;
-      case 'left':
-        this.#wake();
-    }
-  }
-
-  /** Resolves after some time, or when another tab gives up the turn, or when the signal aborts. */
-  #rest(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = setTimeout(resolve, ms);
-      this.#wake = () => {
-        clearTimeout(timer);
-        resolve();
-      };
-    });
-  }
+  if (typeof BroadcastChannel === 'undefined') return hold(signal);
+  const { Turn } = await loadQuietly(async () => import('./tab-turn.ts'));
+  await new Turn(new BroadcastChannel(`${name}-turn`), signal, answerMs, checkMs).run(hold);
 }

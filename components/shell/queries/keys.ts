@@ -17,6 +17,7 @@ export const keys = {
   accessRules: () => ['access-rules'] as const,
   people: () => ['people'] as const,
   ownKeys: () => ['own-keys'] as const,
+  webhooks: () => ['webhooks'] as const,
   openapi: () => ['openapi'] as const,
   whole: (namespace: string) => ['whole', namespace] as const,
   past: (namespace: string, at: string) => ['past', namespace, at] as const,

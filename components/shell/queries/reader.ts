@@ -10,10 +10,10 @@ export interface Reader {
   /**
    * Returns the options of one read.
    *
-   * @param failures how often this read has failed already; null if it is not retried
+   * @param failures how often this read has waited for the node in vain; null to have the leader serve it instead of waiting
    */
   readonly options: (failures: number | null) => ReadOptions;
 }
 
-/** Options of a read that a write is based on. */
-export const LATEST = { consistency: 'linearizable', onTimeout: 'forward' } as const;
+/** Options of a read that a write is based on. A node that is behind forwards it to the leader. */
+export const LATEST = { consistency: 'linearizable' } as const;

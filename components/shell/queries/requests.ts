@@ -4,7 +4,6 @@ import type { Answer } from '../../../lib/client/types.ts';
 import type { RequestState } from '../../../lib/contract/change-requests.ts';
 import type { ChangeRequest, RequestList, RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import type { Reader } from './reader.ts';
-import { failuresOf } from './retry.ts';
 
 export type RequestFilter = 'waiting' | RequestState;
 
@@ -18,10 +17,10 @@ export function requestsQuery(
   return {
     queryKey: ['requests', 'list', filter],
     initialPageParam: undefined,
-    queryFn: async ({ client, queryKey, pageParam, signal }) =>
+    queryFn: async ({ pageParam, signal }) =>
       reader.client.changeRequests
         .list({
-          ...reader.options(failuresOf(client, queryKey)),
+          ...reader.options(null),
           ...(filter === 'waiting' ? { waitingFor: 'me' } : { state: filter }),
           limit: 50,
           cursor: pageParam,
@@ -40,8 +39,7 @@ export function requestQuery(
 ): UseQueryOptions<Answer<ChangeRequest>> {
   return {
     queryKey: ['requests', 'one', namespace, number, iteration],
-    queryFn: async ({ client, queryKey, signal }) =>
-      reader.client.changeRequests.get({ namespace, number }, { ...reader.options(failuresOf(client, queryKey)), iteration, signal }),
+    queryFn: async ({ signal }) => reader.client.changeRequests.get({ namespace, number }, { ...reader.options(null), iteration, signal }),
   };
 }
 
@@ -49,8 +47,8 @@ export function requestQuery(
 export function revertQuery(reader: Reader, { namespace, number }: RequestName): UseQueryOptions<RequestSummary | null> {
   return {
     queryKey: ['requests', 'revert', namespace, number],
-    queryFn: async ({ client, queryKey, signal }) => {
-      const listing = reader.client.changeRequests.list({ ...reader.options(failuresOf(client, queryKey)), namespace, limit: 200, signal });
+    queryFn: async ({ signal }) => {
+      const listing = reader.client.changeRequests.list({ ...reader.options(null), namespace, limit: 200, signal });
       for await (const { data } of listing.pages()) {
         const found = data.items.find(({ reverts, state }) => reverts === number && state !== 'closed');
         if (found !== undefined || data.items.some((one) => one.number <= number)) return found ?? null;

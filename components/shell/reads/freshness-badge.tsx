@@ -1,11 +1,13 @@
 'use client';
 
-import { Check, Server } from 'lucide-react';
+import { Check, Server, TriangleAlert } from 'lucide-react';
 import type { ReactElement } from 'react';
+import { durationText } from '../../../lib/kernel/duration-text.ts';
 import { REGISTRY_GROUP } from '../../../lib/contract/token.ts';
 import { formatNumber, pluralize } from '../../ui/format.ts';
 import type { ShownMeta } from '../queries/newest.ts';
-import { useLagOf } from '../live/lag-context.ts';
+import { useLagOf, useLive, useStaleness } from '../live/live-provider.tsx';
+import type { Staleness } from '../live/staleness.ts';
 import { cx } from '../../ui/cx.ts';
 import { OnDemand } from '../../ui/on-demand.tsx';
 import type { OwnChange } from './own-change.ts';
@@ -24,36 +26,52 @@ function bareVersion(version: string): string {
     .join(', ');
 }
 
+function warningOf({ node, cause, ageMs }: Staleness, { replicas }: ShownMeta): string {
+  if (cause === 'is behind' && replicas.every((replica) => replica.node !== node)) return `${node} ${cause}; live updates are delayed`;
+  return `${node} ${cause}; values may be ${ageMs === null || ageMs < 1000 ? 'outdated' : `${durationText(ageMs)} old`}`;
+}
+
+/** Returns which version a response has, or whether it has the user's change. */
+function versionTexts({ replicas, version }: ShownMeta, own: OwnChange | null, isAdded: boolean): readonly string[] {
+  if (own === null)
+    return [replicas.length > 1 || version === null ? pluralize(replicas.length, 'group', 'groups') : `Version ${bareVersion(version)}`];
+  if (!own.included && !isAdded) return [`Does not include your change ${own.version} yet`];
+  return [
+    `Includes your change ${own.version}`,
+    ...(isAdded && version !== null ? [`other values from version ${bareVersion(version)}`] : []),
+  ];
+}
+
 /** One line that says which version a page shows, which node served it, and that node's current commit lag. A click shows the details. */
 export function FreshnessBadge({ read, own = null }: { readonly read: ShownMeta; readonly own?: OwnChange | null }): ReactElement | null {
   const lagOf = useLagOf();
   const { replicas } = read;
+  const staleness = useStaleness(replicas.map(({ group }) => group));
+  const { status } = useLive();
   const [replica] = replicas;
   if (replica === undefined) return null;
   // An answer from several groups is as late and as stale as its worst part.
   const waited = Math.max(...replicas.map(({ waitedMs }) => waitedMs ?? 0));
-  const stale = replicas.some((one) => one.stale);
+  // The status tells whether the page's own node is still stale. Of another node, only the response is known.
+  const staleRead = replicas.find(({ stale, node }) => stale && node !== status?.node);
+  const warning = staleness === null ? staleRead && `${staleRead.node} is stale` : warningOf(staleness, read);
+  const stale = warning !== undefined;
+  const Icon = stale ? TriangleAlert : Server;
   const lags = replicas.flatMap(({ node, lag }) => (lagOf(node) === undefined ? lag : lagOf(node)) ?? []);
   const isAdded = own?.included === false && read.withOwnWrites === true;
   const included = own?.included === true || isAdded;
   const said = [
-    own === null
-      ? replicas.length > 1 || read.version === null
-        ? pluralize(replicas.length, 'group', 'groups')
-        : `Version ${bareVersion(read.version)}`
-      : included
-        ? `Includes your change ${own.version}`
-        : `Does not include your change ${own.version} yet`,
-    ...(isAdded && read.version !== null ? [`other values from version ${bareVersion(read.version)}`] : []),
+    ...(stale ? [warning] : []),
+    ...versionTexts(read, own, isAdded),
     `served by ${replicas.length > 1 ? replica.node : `${replica.node} (${replica.role})`}`,
-    commitLagText(lags.length < replicas.length ? null : Math.max(...lags)),
+    commitLagText(lags.length < replicas.length || staleness?.cause === 'does not respond' ? null : Math.max(...lags)),
     ...(waited >= NOTICED_MS ? [`waited ${formatNumber(waited)} ms`] : []),
   ].join(' · ');
   return (
     <OnDemand
       kind="dialog"
       load={load}
-      popup={{ read }}
+      popup={{ read, warning }}
       trigger={
         <button
           type="button"
@@ -64,9 +82,12 @@ export function FreshnessBadge({ read, own = null }: { readonly read: ShownMeta;
             stale ? 'border border-bad/40 bg-bad-wash font-medium text-bad' : 'text-ink-faint hover:bg-ink/6 hover:text-ink',
           )}
         >
-          {included ? <Check className="size-3.5 shrink-0 text-ok" aria-hidden /> : <Server className="size-3 shrink-0" aria-hidden />}
-          <span className={cx(own !== null && !included && 'text-warn')}>{said}</span>
-          {stale ? <span>stale</span> : null}
+          {included && !stale ? (
+            <Check className="size-3.5 shrink-0 text-ok" aria-hidden />
+          ) : (
+            <Icon className="size-3 shrink-0" aria-hidden />
+          )}
+          <span className={cx(own !== null && !included && !stale && 'text-warn')}>{said}</span>
         </button>
       }
     />

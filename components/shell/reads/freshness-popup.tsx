@@ -3,20 +3,22 @@
 import type { ReactElement, ReactNode } from 'react';
 import type { AnswerMeta, ReplicaReport } from '../../../lib/client/types.ts';
 import { formatNumber } from '../../ui/format.ts';
-import { useLagOf } from '../live/lag-context.ts';
+import { useLagOf } from '../live/live-provider.tsx';
 import type { PopupProps } from '../../ui/on-demand.tsx';
 import { Popover } from '../../ui/popover.tsx';
 import { lagText } from './strings.ts';
 
 /** Popup with everything that is known about the freshness of an answer. */
-export function Popup({ trigger, read }: PopupProps & { readonly read: AnswerMeta }): ReactElement {
+export function Popup({
+  trigger,
+  read,
+  warning,
+}: PopupProps & { readonly read: AnswerMeta; readonly warning: string | undefined }): ReactElement {
   const { replicas } = read;
   const several = replicas.length > 1;
   return (
     <Popover title="Data freshness" trigger={trigger}>
-      {replicas.some(({ stale }) => stale) ? (
-        <p className="mb-2 text-bad">This node has lost contact with the others. What it shows may be out of date.</p>
-      ) : null}
+      {warning === undefined ? null : <p className="mb-2 text-bad">{warning}.</p>}
       <dl className="grid grid-cols-[auto_1fr] gap-x-4 gap-y-1 text-xs">
         <Line term="Version">
           <span className="font-mono break-all">{read.version}</span>

@@ -9,7 +9,7 @@ import { useConsole } from '../console-provider.tsx';
 import { SESSION_ENDED } from '../strings.ts';
 import type { FirstFailure, ReadState } from './read-state.ts';
 import type { Problem } from '../../../lib/contract/schemas/problem.ts';
-import { useLagOf } from '../live/lag-context.ts';
+import { useLagOf } from '../live/live-provider.tsx';
 import { Button, buttonStyle } from '../../ui/button.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
@@ -66,7 +66,7 @@ function Waiting({ problem, data }: { readonly problem: Problem; readonly data: 
           : `${report.node} is at ${report.applied}, waiting for ${bare(report.required)}${lag === undefined ? '' : ` · ${commitLagText(lag)}`}`
       }
       actions={
-        <Button size="sm" disabled={!hydrated} onClick={() => void readFromLeader(report?.node ?? session.node)}>
+        <Button data-waiting size="sm" disabled={!hydrated} onClick={() => void readFromLeader(report?.node ?? session.node)}>
           Read from the leader
         </Button>
       }

@@ -1,5 +1,6 @@
 import type { ReactElement, ReactNode } from 'react';
 import { Logo } from '../../ui/logo.tsx';
+import { NoLeaderNotice } from './no-leader-notice.tsx';
 
 /** Frame of the pages that are shown without a session. */
 export function Card({
@@ -17,6 +18,7 @@ export function Card({
         <Logo className="mb-4 size-9" />
         <h1 className="text-xl font-semibold">{title}</h1>
         <p className="mb-6 text-ink-soft">{lead}</p>
+        <NoLeaderNotice />
         {children}
       </div>
     </main>

@@ -50,6 +50,9 @@ function explain(failure: unknown, rejected: string, isNewPassword: boolean): st
       return tooManyAttemptsText(Math.ceil((failure.retryAfterMs ?? 1) / 60_000));
     case 'origin-mismatch':
       return 'Sign-in was refused because this page was opened at a different address. Open the console at the address that the node advertises.';
+    case 'no-leader':
+    case 'read-index-timeout':
+      return 'The cluster has no leader, which signing in with a password needs. Try again when it has one.';
     case 'unreachable':
     case 'deadline':
       return 'The node did not respond. Check that it is running, then try again.';

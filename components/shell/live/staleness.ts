@@ -1,0 +1,46 @@
+import type { LiveState } from './live-stream.ts';
+
+/** Time without a status after which a node counts as frozen. It sends one every second. */
+const SILENT_MS = 5000;
+/** Time after which a node that is behind counts as stale, even if it makes progress. */
+const BEHIND_MS = 2000;
+
+export interface Staleness {
+  readonly node: string;
+  readonly cause: 'does not respond' | 'is cut off' | 'has no leader' | 'is behind';
+  /** Time since the node was known to be current; null if it does not know, like a former leader. */
+  readonly ageMs: number | null;
+}
+
+type Heard = Pick<LiveState, 'connection' | 'statusAtMs'>;
+
+/** Whether the latest status says nothing about the present. */
+export function isSilent({ connection, statusAtMs }: Heard, nowMs: number): boolean {
+  return connection === 'lost' || (connection === 'live' && nowMs - (statusAtMs ?? nowMs) > SILENT_MS);
+}
+
+/**
+ * Returns why the node that sends a page its changes may miss some; null if it is current.
+ *
+ * @param shown groups that matter; by default all
+ */
+export function stalenessOf(live: Heard & Pick<LiveState, 'status'>, nowMs: number, shown?: readonly string[]): Staleness | null {
+  if (live.status === null) return null;
+  const { node, groups, cluster } = live.status;
+  const matters = (group: string | undefined): boolean => group === undefined || (shown?.includes(group) ?? true);
+  const own = groups.filter(({ id }) => matters(id)).flatMap(({ members }) => members.filter((member) => member.node === node));
+  const has = (codes: RegExp): boolean =>
+    cluster.reasons.some((reason) => codes.test(reason.code) && (reason.node ?? node) === node && matters(reason.group));
+  const cause = isSilent(live, nowMs)
+    ? 'does not respond'
+    : has(/cut-off|(?:leader|store)-unreachable/)
+      ? 'is cut off'
+      : has(/no-leader/)
+        ? 'has no leader'
+        : has(/replica-stale/) || own.some(({ lagMs }) => (lagMs ?? 0) > BEHIND_MS)
+          ? 'is behind'
+          : null;
+  const behindMs = Math.max(0, ...own.flatMap(({ lagMs, lastContactMs }) => [lagMs ?? 0, lastContactMs ?? 0]));
+  const ageMs = behindMs + Math.max(0, nowMs - (live.statusAtMs ?? nowMs));
+  return cause && { node, cause, ageMs: own.length === 0 || own.some(({ lastContactMs }) => lastContactMs === null) ? null : ageMs };
+}

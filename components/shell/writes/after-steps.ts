@@ -1,0 +1,9 @@
+/** Waits for a later step of a job. If it fails, its error begins with what the job has done already. */
+export async function afterSteps<T>(done: string, step: Promise<T>): Promise<T> {
+  try {
+    return await step;
+  } catch (error) {
+    if (error instanceof Error && !error.message.startsWith(done)) error.message = `${done} ${error.message}`;
+    throw error;
+  }
+}

@@ -1,0 +1,56 @@
+'use client';
+
+import { useQueries } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
+import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
+import { Notice } from '../../ui/notice.tsx';
+import { useConsole } from '../console-provider.tsx';
+import { summarize } from '../live/cluster-summary.ts';
+import { useLive, useStaleness } from '../live/live-provider.tsx';
+import { placementQuery } from '../queries/placement.ts';
+
+/** Most namespaces whose group is looked up. A change of more probably touches every group. */
+const PLACEMENTS_MAX = 12;
+
+/** Returns why a cluster that is unavailable as a whole accepts no writes. */
+function causeOf({ cluster, nodes }: ClusterStatus): string {
+  const other = cluster.reasons.find(({ code }) => /^(?:store-|writes-stalled|storage-full|encryption-key-missing)/.test(code));
+  if (other !== undefined && !cluster.reasons.some(({ code }) => code === 'no-leader')) return other.text;
+  const voters = nodes.filter(({ readReplica }) => readReplica !== true);
+  const silent = voters.filter(({ state }) => state === 'suspect' || state === 'unreachable').length;
+  return 2 * silent >= voters.length ? `${silent} of ${voters.length} nodes are unreachable` : 'the cluster has no leader';
+}
+
+/**
+ * Returns why saving will fail now; null if nothing says so.
+ *
+ * @param namespaces none for policies and other data of the whole cluster
+ */
+function useOutage(namespaces: readonly string[] = []): string | null {
+  const { reader } = useConsole();
+  const { status } = useLive();
+  const stale = useStaleness();
+  const down = status === null ? [] : summarize(status).leaderless;
+  const asked = down.length === 0 || namespaces.length > PLACEMENTS_MAX ? [] : namespaces;
+  const places = useQueries({ queries: asked.map((namespace) => placementQuery(reader, namespace)) });
+  if (stale?.cause === 'does not respond' || stale?.cause === 'is cut off') return `${stale.node} ${stale.cause}`;
+  if (status?.cluster.verdict !== 'unavailable') return null;
+  if (down.length === 0) return causeOf(status);
+  const isNeeded = (group: string): boolean =>
+    namespaces.length === 0
+      ? group === DEFAULT_GROUP
+      : asked.length === 0 || places.some(({ data, isError }) => isError || data?.data.group === group);
+  const group = down.find(isNeeded);
+  return group === undefined ? null : `group ${group} has no leader`;
+}
+
+/** Says before a save that it will fail. It disables nothing, because a save outlasts an election. */
+export function OutageNotice({ namespaces }: { readonly namespaces?: readonly string[] | undefined }): ReactElement | null {
+  const cause = useOutage(namespaces);
+  return cause === null ? null : (
+    <Notice look="warn" live="polite" title={`Cannot save: ${cause}`}>
+      What you have entered is kept. Save it when this notice has gone.
+    </Notice>
+  );
+}

@@ -1,0 +1,29 @@
+'use client';
+
+import { useRef } from 'react';
+import { systemEnvironment } from '../../../lib/client/environment.ts';
+import { isConfmanError } from '../../../lib/client/errors.ts';
+
+export type Idempotent = <T>(input: unknown, send: (options: { readonly idempotencyKey: string }) => Promise<T>) => Promise<T>;
+
+/** Returns a function that sends a write. If the user retries it with the same input, it keeps its idempotency key. */
+export function useIdempotent(): Idempotent {
+  const last = useRef<{ readonly input: string; readonly idempotencyKey: string; unknown?: Error } | null>(null);
+  return async (given, send) => {
+    const input = JSON.stringify(given);
+    const sent = last.current?.input === input ? last.current : { input, idempotencyKey: systemEnvironment.uniqueId() };
+    last.current = sent;
+    try {
+      const result = await send({ idempotencyKey: sent.idempotencyKey });
+      last.current = null;
+      return result;
+    } catch (error) {
+      if (!isConfmanError(error)) throw error;
+      if (error.outcomeUnknown) sent.unknown = error;
+      // A temporary refusal says nothing about an earlier attempt. A final one would be replayed with the same key.
+      else if (error.retryable) throw sent.unknown ?? error;
+      else if (error.code !== 'unauthenticated') last.current = null;
+      throw error;
+    }
+  };
+}

@@ -1,0 +1,85 @@
+import { paths } from '../../components/shell/paths.ts';
+import { ClusterPage } from '../pages/cluster-page.ts';
+import { EntryPage } from '../pages/entry-page.ts';
+import { ServicePage } from '../pages/service-page.ts';
+import { Shell } from '../pages/shell.ts';
+import { pagesAnswer } from '../support/cluster.ts';
+import { expect, expectAccessible } from '../support/fixtures.ts';
+import { GONE, testOnProcesses } from '../support/processes.ts';
+
+const test = testOnProcesses({ nodes: 4, joining: 1 });
+test.use({ tolerated: GONE });
+
+test('the cluster page keeps its events while a member is silent, and names only that member', async ({ as, api, processes }) => {
+  const page = await as('admin', { at: paths.cluster });
+  const { timeline } = new ClusterPage(page);
+  await expect(timeline).toContainText('became leader');
+  // The page asks all nodes again when the members change. None of these responses arrives.
+  const journals = /\/journal$/;
+  await page.route(journals, async (route) => route.abort());
+  const lost = page.waitForEvent('requestfailed', (request) => journals.test(request.url()));
+  const { url, spec } = processes.node('n4');
+  await api.client.cluster.addMember({ id: 'eu1', url, peer: spec.peer, readReplica: true });
+  try {
+    await lost;
+    await expect(timeline).toContainText('eu1');
+    await expect(timeline).toContainText('became leader');
+    await expect(page.getByText(/ from .*n[123]\.$/)).toHaveCount(0);
+    await page.unrouteAll();
+    await expect(page.getByText('No response from eu1.')).toBeVisible();
+  } finally {
+    await api.client.cluster.removeMember('eu1');
+  }
+});
+
+test('an open page says that its node is stale, whatever the cause, and recovers', async ({ as, api, processes, namespace }, info) => {
+  test.slow();
+  const replica = processes.node('n4');
+  await processes.addReadReplica(processes.node('n1'), replica);
+  await pagesAnswer(replica);
+  const prod = `${namespace}/prod`;
+  await api.fill(prod, { limit: 'old' });
+  const page = await as('editor', { node: 'n4', at: paths.service(namespace) });
+  const [{ freshness, readFromLeader }, service, shell] = [new EntryPage(page), new ServicePage(page), new Shell(page)];
+  const tick = freshness.locator('.text-ok');
+  await service.edit('limit in prod', 'mine');
+  await service.review.click();
+  await service.save.click();
+  await expect(tick).toBeVisible();
+  const expectStale = async (text: RegExp, name: string): Promise<void> => {
+    await expect(freshness).toHaveText(text);
+    await expect(tick).toHaveCount(0);
+    await expect(shell.strip).not.toContainText('Healthy');
+    await page.screenshot({ path: info.outputPath(`${name}.png`) });
+  };
+
+  await processes.lab(replica, { dropPeers: ['n1', 'n2', 'n3'] });
+  await expectStale(/^n4 is cut off; values may be \d+ s old/, 'cut');
+  await page.reload();
+  await expectStale(/^n4 is cut off; values may be \d+ s old/, 'cut-reloaded');
+  await expectAccessible(page);
+  await processes.lab(replica, { dropPeers: [] });
+  await expect(tick).toBeVisible();
+
+  replica.pause();
+  try {
+    await expectStale(/^n4 does not respond; values may be \d+ s old/, 'frozen');
+  } finally {
+    replica.resume();
+  }
+  await expect(tick).toBeVisible();
+
+  // This browser has not seen the write, so none of its reads waits.
+  await processes.lab(replica, { holdApply: true });
+  await api.fill(prod, { limit: 'theirs' });
+  await expectStale(/^n4 is behind; values may be \d+ s old/, 'behind');
+  await expectAccessible(page);
+  await readFromLeader.click();
+  await expect(service.cell('limit in prod')).toHaveText('theirs');
+  await expectStale(/^n4 is behind; live updates are delayed/, 'leader');
+  await processes.lab(replica, { holdApply: false });
+  await expect(tick).toBeVisible();
+
+  await replica.kill();
+  await expectStale(/^n4 does not respond; values may be \d+ s old/, 'killed');
+});
