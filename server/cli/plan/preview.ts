@@ -165,19 +165,19 @@ export function previewOf(linked: Linked, written: readonly Written[]): Preview 
   return { rows: [...rows.values()], notes: [...reach, ...notes] };
 }
 
-export interface Pending {
+interface Pending {
   readonly namespace: string;
   readonly operations: readonly Written['operation'][];
-  /** Changes in other namespaces that will have been made by then. */
-  readonly earlier?: readonly Written[] | undefined;
+  /** Changes in other namespaces that belong to them. */
+  readonly others?: readonly Written[] | undefined;
 }
 
 /** Previews operations on one namespace. Without links, that takes no request. */
 export async function readPreview(client: ConfmanClient, read: ReadOptions, policyOf: PolicyOf, pending: Pending): Promise<Preview> {
-  const { namespace, operations, earlier = [] } = pending;
+  const { namespace, operations, others = [] } = pending;
   const linked = new Linked(client, read, policyOf);
   await linked.readConsumers([namespace]);
   await linked.readReach([namespace]);
-  const { rows, notes } = previewOf(linked, [...earlier, ...operations.map((operation) => ({ namespace, operation }))]);
+  const { rows, notes } = previewOf(linked, [...others, ...operations.map((operation) => ({ namespace, operation }))]);
   return { rows: rows.filter((row) => operations.some(({ key }) => key === row.key)), notes };
 }

@@ -86,7 +86,9 @@ export async function relink(services: RolloutServices, caller: Call, edit: Edit
   const absent = added.length === 0 ? [] : [path, ...added].filter((namespace) => layers.get(namespace)?.exists !== true);
   const refused = absent.find((namespace) => services.settings.strictNamespaces || !mayIn(caller.principal.grants, 'admin', namespace));
   if (refused !== undefined) throw new ServiceError('link-conflict', `there is no namespace ${refused}: create it first`);
-  const warnings = absent.map((namespace) => `linking creates the empty namespace ${namespace}; links do not apply to those below it`);
+  const warnings = absent.map(
+    (namespace) => `linking creates the empty namespace ${namespace}${namespace === path ? '; namespaces below it inherit nothing' : ''}`,
+  );
   for (const layer of is.flatMap((source) => layers.get(source) ?? [])) {
     const isNew = added.includes(layer.namespace);
     const mismatch = await mismatchOf(services, edit, layer);

@@ -1,5 +1,5 @@
 /** `requests show`: a change request with its diff and its discussion. */
-import { policyInForce } from '../../../../lib/contract/policy.ts';
+import { type PolicyOf, policyInForce } from '../../../../lib/contract/policy.ts';
 import { masksAmong, secrecyOf } from '../../../../lib/contract/secrets.ts';
 import { type MaskedPair, maskFields } from '../../../../lib/values/mask-fields.ts';
 import type { ChangeRequest } from '../../../../lib/contract/schemas/change-requests.ts';
@@ -10,10 +10,13 @@ import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { readPolicies } from '../../read-policies.ts';
 import { printable } from '../../text-table.ts';
-import { readNamespace } from '../../plan/plan.ts';
-import { isRefusal } from '../../../../lib/changes/validate-batches.ts';
+import { NAMESPACES_AT_ONCE, readNamespace } from '../../plan/plan.ts';
+import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
+import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
+import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
+import { nameOf } from './supersede.ts';
 import type { Connection } from '../../connect.ts';
-import { type Pending, type Written, readPreview } from '../../plan/preview.ts';
+import { type Preview, readPreview } from '../../plan/preview.ts';
 import { previewLines, resolvedData } from '../../plan/show-preview.ts';
 import { requestArguments } from './requests.ts';
 
@@ -68,18 +71,22 @@ function textOf(request: ChangeRequest, reach: readonly string[]): string {
   return `${lines.map(printable).join('\n')}\n`;
 }
 
-/** The changes of a request, after those of the requests that it waits for, as far as the caller may see them. */
-async function pendingOf({ client, read }: Connection, request: ChangeRequest): Promise<Pending> {
-  const writtenBy = ({ namespace, changes }: ChangeRequest): readonly Written[] => changes.map((operation) => ({ namespace, operation }));
-  const earlier: Written[] = [];
-  for (const name of request.waitsFor ?? []) {
-    const first = await client.changeRequests.get(name, { ...read, restricted: 'omit' }).catch((error: unknown) => {
-      if (isRefusal(error)) return null;
-      throw error;
-    });
-    earlier.push(...(first === null ? [] : writtenBy(first.data)));
-  }
-  return { namespace: request.namespace, operations: request.changes, earlier };
+/** Previews a request together with those that it waits for, and those that wait for it, as far as the caller may see them. */
+async function previewOf(connection: Connection, policyOf: PolicyOf, request: ChangeRequest): Promise<Preview> {
+  const { client, read } = connection;
+  const { namespace, state, changes, waitsFor = [] } = request;
+  const { inherits, sharedWith } = policyOf(namespace) ?? {};
+  if ((inherits ?? sharedWith) === undefined || (state !== 'open' && state !== 'draft')) return { rows: [], notes: [] };
+  const open = await client.changeRequests.list({ ...read, state: 'open' }).all();
+  const isAmong = (one: RequestName, names: readonly RequestName[] = []): boolean => names.map(nameOf).includes(nameOf(one));
+  const waiting = open.filter((one) => isAmong(request, one.waitsFor));
+  const others = await mapConcurrently([...open.filter((one) => isAmong(one, waitsFor)), ...waiting], NAMESPACES_AT_ONCE, async (name) => {
+    const { data } = await client.changeRequests.get(name, { ...read, restricted: 'omit' });
+    return data.changes.map((operation) => ({ namespace: name.namespace, operation }));
+  });
+  const { rows, notes } = await readPreview(client, read, policyOf, { namespace, operations: changes, others: others.flat() });
+  const text = `This includes the requests that wait for it: ${joinTruncated(waiting.map(nameOf), 5)}`;
+  return { rows, notes: waiting.length === 0 ? notes : [{ path: namespace, text }, ...notes] };
 }
 
 export async function show(run: Run, args: readonly string[]): Promise<undefined> {
@@ -102,8 +109,7 @@ export async function show(run: Run, args: readonly string[]): Promise<undefined
       return { ...change, value: null, base: null, masked: true, maskedFields: maskedFields ?? undefined };
     };
     const shown = flagOption(run, 'reveal') ? data : { ...data, changes: data.changes.map(mask) };
-    const isPending = data.state === 'open' || data.state === 'draft';
-    const preview = await readPreview(client, read, isPending ? policyOf : () => undefined, await pendingOf(connection, data));
+    const preview = await previewOf(connection, policyOf, data);
     await print(run.io, output, { ...shown, resolved: resolvedData(preview.rows) }, () => textOf(shown, previewLines(preview)));
   });
 }

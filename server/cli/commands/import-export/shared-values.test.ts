@@ -82,6 +82,7 @@ test.each([
   expect(await p.ok('bob', `requests show ${API} 1`)).toMatch(
     /Approved\. It can be published only after[^]*= CACHE \(text, own -> shop\/shared\)/,
   );
+  expect(await p.ok('bob', `requests show ${SHARED} 1`)).toMatch(/wait for it: shop\/\w+ #1[^]*Reaches 2 inheriting/);
   expect((await p.job()).match(/is still open/g)).toHaveLength(3);
   await p.approve(await requestIn(SHARED));
   await p.untilNone(() => true);

@@ -1,0 +1,84 @@
+/** A git pipeline under review moves a value that three running services hold into a source in another group, and back. */
+import { spawn } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { TestWorkspace } from '../../server/cli/testing/test-io.ts';
+import { RealCluster } from '../cluster/cluster.ts';
+import { changeRegistry } from '../cluster/registry.ts';
+import { until } from '../cluster/until.ts';
+import { CLI } from '../rollouts/fleet.ts';
+
+const SERVICES = ['api', 'cart', 'web'];
+const SOURCE = 'shop/shared/prod';
+const CACHE = 'CACHE=redis://a\n';
+
+test('no program restarts, in whichever order the requests are approved', async () => {
+  const [cluster, workspace] = [await RealCluster.start(), new TestWorkspace()];
+  onTestFinished(async () => {
+    await cluster.stop();
+    workspace.remove();
+  });
+  const as =
+    (key: string, node = 0) =>
+    async (line: string, stdin = ''): Promise<string> => {
+      const env = { CONFMAN_ENDPOINT: cluster.nodes[node]?.url ?? '', CONFMAN_KEY: key };
+      const { code, stdout, stderr } = await workspace.run(line.split(' '), { env, stdin });
+      if (code !== 0) throw new Error(`${line}: ${stderr}`);
+      return stdout;
+    };
+  const [admin, reviewer] = [as(cluster.adminKey), as('', 1)];
+  const commit = (source: string, own: string): void => {
+    for (const name of [...SERVICES, 'shared']) {
+      mkdirSync(join(workspace.cwd, 'config', name), { recursive: true });
+      writeFileSync(join(workspace.cwd, 'config', name, 'prod.env'), name === 'shared' ? `# Shared\n\n${source}` : `NAME=${name}\n${own}`);
+    }
+  };
+
+  await changeRegistry(cluster, '/groups', 'POST', { id: 'g' });
+  await changeRegistry(cluster, '/routes', 'PUT', { prefix: 'shop/shared', group: 'g' });
+  const pipeline = as((JSON.parse(await admin('keys create ci --role editor --scope shop -o json')) as { secret: string }).secret, 2);
+  const job = async (): Promise<string> => pipeline('apply config --documents --prefix shop --prune --yes --when-approved');
+  const invitation = /http\S+/.exec(await until('users can be added', async () => admin('users add ana --role editor --namespace shop')));
+  await reviewer(`login ${invitation?.[0]}`, 'walnut ferry mosaic lantern\n');
+  commit('', CACHE);
+  await job();
+  await admin('policy set shop review.approvals=1 review.trustedProposers=ci --yes');
+  await until('the source is shared', async () => admin(`policy set ${SOURCE} sharedWith=shop/*/prod --yes`));
+  for (const name of SERVICES) await admin(`policy set shop/${name}/prod inherits=${SOURCE}`);
+
+  const starts = SERVICES.map((name, node) => {
+    const env = {
+      PATH: process.env['PATH'],
+      HOME: workspace.cwd,
+      CONFMAN_ENDPOINT: cluster.nodes[node]?.url,
+      CONFMAN_KEY: cluster.adminKey,
+    };
+    const words = ['run', '-n', `shop/${name}/prod`, '--no-state', '--', 'sh', '-c', 'echo "$CACHE"; exec cat'];
+    const child = spawn(process.execPath, [CLI, ...words], { env: env as unknown as NodeJS.ProcessEnv, stdio: ['pipe', 'pipe', 'ignore'] });
+    onTestFinished(() => void child.kill());
+    const lines: string[] = [];
+    child.stdout.on('data', (chunk: Buffer) => lines.push(...chunk.toString().trim().split('\n')));
+    return lines;
+  });
+  await until('all programs run', () => starts.every(({ length }) => length > 0));
+
+  /** Approves the requests of a run, those that have to wait first. */
+  const publish = async (source: string, own: string): Promise<string> => {
+    commit(source, own);
+    const output = await job();
+    for (const [, namespace, number] of [...output.matchAll(/^(\S+) #(\d+): change request is open/gm)].toReversed()) {
+      await reviewer(`requests approve ${namespace} ${number}`);
+    }
+    await until('all are published', async () => (await admin('requests list --state open -o json')).trim() === '[]');
+    return output;
+  };
+  expect(await publish(CACHE, '')).toContain(`= CACHE (text, own -> ${SOURCE}): "redis://a"`);
+  expect(await admin('ls shop/api/prod --values')).toMatch(/CACHE .*shop\/shared\/prod +redis:\/\/a/);
+  await publish('', CACHE);
+  await publish(CACHE, '');
+  // A real change shows that each program has followed all along.
+  await publish('CACHE=redis://b\n', '');
+  await until('all have it', () => starts.every((lines) => lines.includes('redis://b')));
+  expect(starts).toEqual(SERVICES.map(() => ['redis://a', 'redis://b']));
+});
