@@ -483,6 +483,8 @@ export interface Queries
       readonly keyPrefix: string;
       readonly scope: Scope;
       readonly values: boolean;
+      /** Whether rollbacks count as changes. Nodes up to 0.4.0 ignore it. */
+      readonly rollbacks?: boolean | undefined;
       readonly rowsMax: number;
       readonly bytesMax: number;
     };

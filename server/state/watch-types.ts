@@ -1,9 +1,9 @@
 /** Changes as watches see them, as plain data. */
 import type { EntryType, LogPosition } from '../../lib/contract/model.ts';
 
-/** One change of a command. */
+/** One change of a command. `rollback` changes no entry: it ends the rollout of the namespace. */
 export interface WatchChange {
-  readonly op: 'put' | 'delete' | 'delete-namespace';
+  readonly op: 'put' | 'delete' | 'delete-namespace' | 'rollback';
   readonly namespace: string;
   readonly key: string | null;
   readonly type: EntryType | null;

@@ -39,6 +39,15 @@ export class Offers implements OrderedEvents, Offered {
     this.#disconnect();
   }
 
+  /** A client that resumes may have one from its last stream. */
+  get mayHaveCandidate(): boolean {
+    return this.#sent !== null;
+  }
+
+  withdrawn(): void {
+    this.#sent = null;
+  }
+
   notice({ rollout }: Selection): void {
     if ((this.#isOffered(rollout) ? rollout.head.id : null) !== this.#sent) this.#stream.wake();
   }
@@ -48,7 +57,7 @@ export class Offers implements OrderedEvents, Offered {
     return this.#selection;
   }
 
-  /** A later change of a candidate's key has ended the rollout that was read. */
+  /** A later rollback, or change of a candidate's key, has ended the rollout that was read. */
   passed({ position, changes }: WatchCommand): void {
     const { index = Infinity, rollout } = this.#selection ?? {};
     if (position.index > index && rollout?.changes.some((one) => changes.some(({ key }) => key === null || key === one.key)) === true)

@@ -13,8 +13,12 @@ export interface Audience<T> {
   readonly members: Set<T>;
 }
 
-/** Whether the query `changes` with this filter returns a change. */
-export function shows({ namespacePrefix: named, subtree, keyPrefix, scope }: Filter, { namespace, key }: WatchChange): boolean {
+/** Whether a stream with this filter gets a change. It gets only the rollbacks of the namespace that it names. */
+export function shows(
+  { namespacePrefix: named, subtree, keyPrefix, scope, rollbacks }: Filter,
+  { op, namespace, key }: WatchChange,
+): boolean {
+  if (op === 'rollback') return rollbacks === true && namespace === named;
   if (named !== null && (subtree === false ? namespace !== named : !isWithin(namespace, named))) return false;
   return covers(scope, namespace) && (key === null || key.startsWith(keyPrefix));
 }
@@ -38,13 +42,13 @@ export class Audiences<T> {
   readonly #index = new Map<string, PrefixIndex<Audience<T>>>();
 
   add(asked: Filter, member: T): Audience<T> {
-    const { namespacePrefix, subtree, keyPrefix, values } = asked;
+    const { namespacePrefix, subtree, keyPrefix, values, rollbacks = false } = asked;
     // A scope that hides nothing does not divide an audience.
     const scope = namespacePrefix !== null && covers(asked.scope, namespacePrefix) ? null : asked.scope;
-    const id = JSON.stringify([namespacePrefix, subtree, keyPrefix, values, scope]);
+    const id = JSON.stringify([namespacePrefix, subtree, keyPrefix, values, scope, rollbacks]);
     let audience = this.#byId.get(id);
     if (audience === undefined) {
-      audience = { id, filter: { namespacePrefix, subtree, keyPrefix, values, scope }, members: new Set() };
+      audience = { id, filter: { namespacePrefix, subtree, keyPrefix, values, scope, rollbacks }, members: new Set() };
       this.#byId.set(id, audience);
       for (const topic of topicsOfFilter(audience.filter)) {
         const prefixes = this.#index.get(topic) ?? new PrefixIndex();

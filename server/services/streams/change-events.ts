@@ -9,20 +9,20 @@ import type { Rules } from '../rules/rules.ts';
 import type { StreamEvent } from './stream-event.ts';
 import type { StreamPosition } from './stream-position.ts';
 
-/** @param after position of the stream after the command */
-export function changeEvent(rules: Rules, group: string, command: WatchCommand, after: StreamPosition): StreamEvent {
-  const { position, changes, actor, message, hlc } = command;
+/**
+ * The events of a command. The withdrawal of a candidate follows the change that has overwritten it, so that the client does not switch twice.
+ *
+ * @param after position of the stream after the command
+ */
+export function commandEvents(rules: Rules, group: string, command: WatchCommand, after: StreamPosition): readonly StreamEvent[] {
+  const { position, actor, message, hlc } = command;
+  const changes = command.changes.filter((change): change is WatchEvent['changes'][number] => change.op !== 'rollback');
   rules.epoch();
   const isPaced = changes.some(({ namespace, key }) => rules.pacing(namespace, key === null ? undefined : [key]) !== null);
-  const data: WatchEvent = {
-    version: formatVersion(group, position),
-    changes: [...changes],
-    actor,
-    message,
-    hlc,
-    ...(isPaced ? { paced: true } : {}),
-  };
-  return { event: 'change', id: after.token, data };
+  const data: WatchEvent = { version: formatVersion(group, position), changes, actor, message, hlc, ...(isPaced ? { paced: true } : {}) };
+  const events: StreamEvent[] = changes.length === 0 ? [] : [{ event: 'change', id: after.token, data }];
+  if (changes.length < command.changes.length) events.push({ event: 'rollout', id: after.token, data: { id: null } });
+  return events;
 }
 
 export function bookmarkEvent({ token, version }: StreamPosition, stale = false): StreamEvent {

@@ -5,7 +5,7 @@ import type { Call } from '../call.ts';
 import { ServiceError } from '../errors.ts';
 import type { Routing } from '../routing/routing.ts';
 import { type Filter, shows } from './audiences.ts';
-import { changeEvent } from './change-events.ts';
+import { commandEvents } from './change-events.ts';
 import { type ChangeFeed, onlyChanges } from './change-feed.ts';
 import { type Frames, framesOf } from './stream-event.ts';
 import { LOG_START, type StreamPosition } from './stream-position.ts';
@@ -29,6 +29,7 @@ export class Delivery {
   readonly #encoded: Map<WatchCommand, Frames>;
   /** Null if values are missing. */
   readonly #shown: readonly Shown[] | null;
+  readonly #rollbacks: readonly Shown[];
   readonly #guard: number;
   /** By the changes whose values are left out. */
   readonly #frames = new Map<string, Frames>();
@@ -47,6 +48,7 @@ export class Delivery {
       return command === null ? [] : { group, command, after };
     });
     this.#shown = shown.length === items.length ? shown : null;
+    this.#rollbacks = shown.filter(({ command }) => command.changes.some(({ op }) => op === 'rollback'));
   }
 
   /**
@@ -70,6 +72,11 @@ export class Delivery {
     return frames;
   }
 
+  /** Whether those events withdraw a candidate. */
+  withdraws(ahead: ChangeFeed | null): boolean {
+    return this.#rollbacks.some(({ group, command }) => ahead === null || ahead.unseen(group, command) !== null);
+  }
+
   #unseenBy(feed: ChangeFeed, shown: readonly Shown[], call: Call): Frames | null {
     const unseen = shown.flatMap(({ group, command: whole, after }) => {
       const command = feed.unseen(group, whole);
@@ -78,7 +85,7 @@ export class Delivery {
     const passed = this.#pass(unseen, call);
     return passed === null
       ? null
-      : framesOf(...passed.map(({ group, command, after }) => changeEvent(this.#routing.rules, group, command, after)));
+      : framesOf(...passed.flatMap(({ group, command, after }) => commandEvents(this.#routing.rules, group, command, after)));
   }
 
   /** Returns the same list if it has no restricted value. */
@@ -102,7 +109,7 @@ export class Delivery {
 
   #encode(shown: readonly Shown[]): Frames {
     const parts = shown.map(({ group, command, after }) => {
-      const frames = this.#encoded.get(command) ?? framesOf(changeEvent(this.#routing.rules, group, command, after));
+      const frames = this.#encoded.get(command) ?? framesOf(...commandEvents(this.#routing.rules, group, command, after));
       this.#encoded.set(command, frames);
       return frames;
     });

@@ -32,7 +32,15 @@ const TICK_MS = 100;
 const PUBLISH_MS = 1_000;
 /** Work between two iterations of the event loop, about a millisecond: a write to one stream counts 1, and 1 more per `WORK_BYTES`. */
 const [SLICE_WORK, WORK_BYTES] = [64, 8 * 1024];
-const EVERYTHING: FeedQuery = { namespacePrefix: null, keyPrefix: '', scope: null, values: false, rowsMax: 1_000, bytesMax: 256 * 1024 };
+const EVERYTHING: FeedQuery = {
+  namespacePrefix: null,
+  keyPrefix: '',
+  scope: null,
+  values: false,
+  rollbacks: true,
+  rowsMax: 1_000,
+  bytesMax: 256 * 1024,
+};
 
 /** A stream that has joined. Each method gets the position up to which it has got everything. */
 export interface Member {

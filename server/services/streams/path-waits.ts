@@ -95,7 +95,8 @@ export class PathWaits {
     for (const { changes } of commands) for (const change of changes) this.#wakeFor(change);
   }
 
-  #wakeFor({ namespace, key }: WatchChange): void {
+  #wakeFor({ op, namespace, key }: WatchChange): void {
+    if (op === 'rollback') return;
     if (key !== null) return this.#waiting.above(pathOf({ namespace, key }) + END, wake);
     const folder = namespace === ROOT_NAMESPACE ? '' : `${namespace}/`;
     this.#waiting.above(folder, wake);

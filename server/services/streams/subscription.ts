@@ -4,9 +4,9 @@ import type { WatchCommand } from '../../state/watch-types.ts';
 import type { Call } from '../call.ts';
 import type { Services } from '../context.ts';
 import { Access } from '../reauthorize.ts';
-import type { Filter } from './audiences.ts';
-import { changeEvent, compactedEvent } from './change-events.ts';
-import { ChangeFeed, type FeedRound } from './change-feed.ts';
+import { type Filter, shows } from './audiences.ts';
+import { commandEvents, compactedEvent } from './change-events.ts';
+import { ChangeFeed, type FeedRound, onlyChanges } from './change-feed.ts';
 import type { Delivery } from './delivery.ts';
 import type { Member } from './dispatcher.ts';
 import type { NeededGroups } from '../lists/needed-groups.ts';
@@ -18,8 +18,14 @@ const PAGE = { rowsMax: 200, bytesMax: 256 * 1024 } as const;
 /** Pause of a stream that waits for this node's registry, or for a replica that is behind. */
 const RETRY_MS = 100;
 
-/** Events that are ordered with the changes. They are asked for whenever the stream catches up, which `Subscription.wake` causes. */
+/**
+ * The offers of an instance, which are ordered with the changes. They are asked for whenever the stream catches up, which `Subscription.wake`
+ * causes. A rollback is sent at its place among the changes instead, so that no token includes it while the client keeps the candidate.
+ */
 export interface OrderedEvents {
+  readonly mayHaveCandidate: boolean;
+  /** Called when the stream sends a rollback. */
+  withdrawn(): void;
   /** Called before changes are read. @returns the index of a group that the stream has to reach before `events` */
   read(position: StreamPosition): Promise<{ readonly group: string; readonly index: number } | null>;
   /** Called for each command that is read after that. */
@@ -55,6 +61,7 @@ export class Subscription implements Member {
   /** Whether the feed may have read changes that the dispatcher has yet to deliver. */
   #isAhead = false;
   #isWoken = false;
+  #ordered: OrderedEvents | null = null;
   #resume: ((failure?: Error) => void) | null = null;
 
   constructor(services: Services, call: Call, start: ReadonlyMap<string, StartPosition>, sink: EventSink, options: SubscriptionOptions) {
@@ -93,6 +100,7 @@ export class Subscription implements Member {
 
   /** Sends changes until the client leaves, loses access, or the history no longer reaches back. */
   async run(ordered: OrderedEvents | null = null): Promise<void> {
+    this.#ordered = ordered;
     for (let isFirst = true; !this.#sink.isClosed; isFirst = false) {
       const failure = await this.#follow(isFirst, ordered);
       if (failure !== undefined) throw failure;
@@ -130,9 +138,13 @@ export class Subscription implements Member {
         this.#write(dispatcher.bookmarks.of(this.feed.position, this.#filter, this.feed.groups, false));
       toEnd &&= !hasBegun;
       if (this.#authorize() !== 'same' || this.#isWoken) continue;
-      if (hasBegun && dispatcher.join(this, this.#filter, this.feed)) return this.#untilReleased();
+      if (hasBegun && dispatcher.join(this, this.#sentFilter(), this.feed)) return this.#untilReleased();
       if (this.feed.position === from && dispatcher.position === shared) await sleep(RETRY_MS);
     }
+  }
+
+  #sentFilter(): Filter {
+    return this.#ordered?.mayHaveCandidate === true ? { ...this.#filter, rollbacks: true } : this.#filter;
   }
 
   #untilReleased(): Promise<Error | undefined> {
@@ -147,7 +159,7 @@ export class Subscription implements Member {
     const { feed } = this;
     const filter = this.#filter;
     const round: FeedRound = {
-      query: { ...filter, ...PAGE },
+      query: { ...filter, ...PAGE, rollbacks: ordered !== null },
       target,
       quietUntil: (group, afterIndex) => dispatcher.quietUntil(filter, group, afterIndex),
       turn: async () => dispatcher.turns.take(),
@@ -155,7 +167,10 @@ export class Subscription implements Member {
     for await (const item of feed.next(round)) {
       if (item.kind === 'change') {
         ordered?.passed(item.command);
-        await this.send(changeEvent(rules, item.group, item.command, feed.position));
+        const sent = this.#sentFilter();
+        const command = onlyChanges(item.command, (change) => change.op !== 'rollback' || shows(sent, change));
+        if (command?.changes.some(({ op }) => op === 'rollback') === true) ordered?.withdrawn();
+        for (const event of command === null ? [] : commandEvents(rules, item.group, command, feed.position)) await this.send(event);
       } else {
         await this.send(compactedEvent(engine, feed.position, item.group, item.oldest));
         if (this.#kind === 'watch') this.#sink.close();
@@ -168,8 +183,11 @@ export class Subscription implements Member {
   deliver(delivery: Delivery, position: StreamPosition): number | null {
     if (this.#sink.isBusy || this.#authorize() !== 'same' || this.#isOutdated?.() === true) return null;
     this.#isAhead &&= !position.covers(this.feed.position);
-    const frames = delivery.framesFor(this.#call, this.#isAhead ? this.feed : null);
-    return frames === null ? null : this.#write(frames);
+    const ahead = this.#isAhead ? this.feed : null;
+    const frames = delivery.framesFor(this.#call, ahead);
+    if (frames === null) return null;
+    if (delivery.withdraws(ahead)) this.#ordered?.withdrawn();
+    return this.#write(frames);
   }
 
   check(isBookmarkDue: boolean, position: StreamPosition): number | null {

@@ -87,6 +87,7 @@ function isShown(query: Query<'changes'>, row: AuditRecord): boolean {
   if (namespace === null || !inScope(query.scope, namespace)) return false;
   const { namespacePrefix: named, subtree } = query;
   if (named !== null && (subtree === false ? namespace !== named : !isWithin(namespace, named))) return false;
+  if (row.action === 'rollout.rolled-back') return query.rollbacks === true;
   return row.action === 'namespace.deleted' || (ENTRY_ACTIONS.has(row.action) && key?.startsWith(query.keyPrefix) === true);
 }
 
@@ -99,16 +100,10 @@ interface SizedChange {
 function changeOf<R extends AuditRecord>(source: ChangeSource<R>, query: Query<'changes'>, row: R): SizedChange | 'expired' {
   const { key } = row;
   const namespace = row.namespace ?? '';
-  if (row.action === 'namespace.deleted') {
-    const change = {
-      op: 'delete-namespace',
-      namespace,
-      key: null,
-      type: null,
-      revision: null,
-      previousRevision: null,
-    } as const;
-    return { change: { ...change, count: row.count ?? 0 }, bytes: NAMESPACE_CHANGE_BYTES };
+  if (row.action === 'namespace.deleted' || row.action === 'rollout.rolled-back') {
+    const change = { op: 'delete-namespace', namespace, key: null, type: null, revision: null, previousRevision: null } as const;
+    const isDeletion = row.action === 'namespace.deleted';
+    return { change: isDeletion ? { ...change, count: row.count ?? 0 } : { ...change, op: 'rollback' }, bytes: NAMESPACE_CHANGE_BYTES };
   }
   const found = source.revisionOf(row);
   if (found === null || (query.values && isPurged(found.header))) return 'expired';
@@ -154,7 +149,7 @@ function commandOf<R extends AuditRecord>(
     if (sized === 'expired') return 'expired';
     changes.push(sized.change);
     bytes += sized.bytes;
-    ({ message } = row);
+    if (sized.change.op !== 'rollback') ({ message } = row);
   }
   if (changes.length === 0) return null;
   const position = { term: first.term, index: auditPlace(first.id).index };
