@@ -3,7 +3,7 @@ import { countOf } from '../kernel/count-of.ts';
 import type { Patterns } from './policy.ts';
 import { previewOf } from './preview.ts';
 import type { InheritedEntry } from './schemas/entries.ts';
-import type { Reach } from './schemas/inheritance.ts';
+import type { OriginChange, Reach } from './schemas/inheritance.ts';
 import { type Masks, isSecretKey, masksAmong } from './secrets.ts';
 
 /** One sentence; null if nobody inherits from the namespace. */
@@ -21,6 +21,18 @@ export function reachText({ consumers, hidden, missing }: Reach): string | null 
     hidden.namespaces === 0 || consumers.length === 0 ? '' : `; it may also reach ${unseen}`,
     missing.length === 0 ? '.' : `. Instances at ${missing.join(', ')} are not counted.`,
   ].join('');
+}
+
+function sideText({ origin, type, preview, truncated, secret, restricted }: NonNullable<OriginChange['before']>): string {
+  if (preview !== undefined) return `${JSON.stringify(preview)}${truncated === true ? '…' : ''} (${type}, from ${origin})`;
+  if (secret === true) return `******** (${type}, from ${origin})`;
+  return restricted === true ? `a restricted value (${type}, from ${origin})` : `a value from ${origin}, which you cannot read yet`;
+}
+
+/** What a change of links does to one key. */
+export function linkChangeText({ key, before, after }: OriginChange): string {
+  const values = [before, after].flatMap((side) => (side === null ? [] : sideText(side)));
+  return `${key} ${after === null ? 'is lost' : before === null ? 'is added' : 'changes'}: ${values.join(' -> ')}`;
 }
 
 /**

@@ -3,7 +3,6 @@ import { must } from '../kernel/assert.ts';
 import type { Resolution } from './inheritance.ts';
 import { compareKeys } from './key-order.ts';
 import type { EntryType } from './model.ts';
-import type { OriginChange } from './schemas/inheritance.ts';
 
 /** An entry of one layer. Without a `value`, as when that is restricted, it equals only itself. */
 export interface LayerEntry {
@@ -108,10 +107,4 @@ export function resolveIn<E extends LayerEntry>(
   changes: readonly LayerChange<E>[] = [],
 ): Outcome<E> {
   return must(resolveChanges({ links: new Map([[namespace, sources]]), entries }, changes).get(namespace), 'its links are given');
-}
-
-/** A change as the API reports it: without values, which the caller may not be allowed to read yet. */
-export function originChangeOf({ key, before, after }: ResolvedChange<LayerEntry>): OriginChange {
-  const sideOf = (entry: LayerEntry | null): OriginChange['before'] => entry && { origin: entry.namespace, type: entry.type };
-  return { key, before: sideOf(before), after: sideOf(after) };
 }

@@ -1,14 +1,23 @@
 /** Schemas of inherited values, and of the reach of a change. */
 import * as z from 'zod';
-import { EntryType, KeyName, NamespaceName } from './common.ts';
+import { EntryType, KeyName, NamespaceName, Restricted } from './common.ts';
 
 const REACH_KEYS_MAX = 10_000;
 
-const Origin = z.object({ origin: NamespaceName, type: EntryType.optional().meta({ description: 'Of a stored entry' }) }).nullable();
+const Origin = z
+  .object({
+    origin: NamespaceName.meta({ description: 'The only field if the caller may read neither it nor, through a link, its values' }),
+    type: EntryType.optional(),
+    preview: z.string().optional().meta({ description: 'The first 200 characters of the value, unless it is secret or restricted' }),
+    truncated: z.boolean().optional(),
+    secret: z.boolean().optional(),
+    restricted: Restricted,
+  })
+  .nullable();
 
 export const OriginChange = z
   .object({ key: KeyName, before: Origin, after: Origin })
-  .meta({ id: 'OriginChange', description: 'The namespace from which a key resolves before and after a change; null if it does not' });
+  .meta({ id: 'OriginChange', description: 'The resolved value of a key before and after a change; null if it has none' });
 export type OriginChange = z.infer<typeof OriginChange>;
 
 export const ReachRequest = z

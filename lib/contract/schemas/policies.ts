@@ -189,7 +189,7 @@ export type PatternMatch = z.infer<typeof PatternMatch>;
 const LinkChange = z.object({
   altered: z.array(z.string()).meta({ description: 'The first 100 keys whose resolved values change' }),
   count: z.int(),
-  changes: z.array(OriginChange).optional().meta({ description: 'The same keys with their origins' }),
+  changes: z.array(OriginChange).optional().meta({ description: 'The same keys with their values and origins' }),
   lost: z.int().optional().meta({ description: 'How many keys no longer resolve, or get another value' }),
   protected: z
     .literal(true)

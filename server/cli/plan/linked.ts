@@ -3,20 +3,14 @@ import type { ConfmanClient } from '../../../lib/client/create-client.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { ReadOptions } from '../../../lib/client/types.ts';
 import type { PolicyOf } from '../../../lib/contract/policy.ts';
-import type { LayerEntry, Layers } from '../../../lib/contract/resolution.ts';
+import type { Layers } from '../../../lib/contract/resolution.ts';
+import type { LinkedEntry } from '../../../lib/contract/resolved-masking.ts';
 import type { Reach } from '../../../lib/contract/schemas/inheritance.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { readLayers } from '../inherited.ts';
 
 const AT_ONCE = 16;
-
-/** A stored entry, or without a version a planned one. */
-export interface LinkedEntry extends LayerEntry {
-  readonly version?: string | undefined;
-  /** Whether it is masked, where the caller could not tell: by the hidden policy of a source, or by what a file expands. */
-  readonly secret?: boolean | undefined;
-}
 
 export class Linked {
   readonly policyOf: PolicyOf;

@@ -2,18 +2,18 @@
 import type { ConfmanClient } from '../../../lib/client/create-client.ts';
 import type { ReadOptions } from '../../../lib/client/types.ts';
 import type { EntryType } from '../../../lib/contract/model.ts';
-import { type PolicyOf, policyInForce } from '../../../lib/contract/policy.ts';
+import type { PolicyOf } from '../../../lib/contract/policy.ts';
 import { reachText } from '../../../lib/contract/reach-text.ts';
 import { type LayerChange, type Outcome, type ResolvedChange, resolveChanges } from '../../../lib/contract/resolution.ts';
-import { type Masks, type Secrecy, isMarked, masksAmong, secrecyOf } from '../../../lib/contract/secrets.ts';
+import { type LinkedEntry, ResolvedMasking } from '../../../lib/contract/resolved-masking.ts';
+import type { Secrecy } from '../../../lib/contract/secrets.ts';
 import { countOf } from '../../../lib/kernel/count-of.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { truncateList } from '../../../lib/kernel/truncate.ts';
-import { Linked, type LinkedEntry } from './linked.ts';
+import { Linked } from './linked.ts';
 import type { Note } from './source.ts';
 
 const LISTED_MAX = 50;
-const SECRECIES: readonly Secrecy[] = ['whole', 'fields', 'none'];
 
 export interface Written {
   readonly namespace: string;
@@ -60,52 +60,6 @@ export function outcomesOf(linked: Linked, written: readonly Written[]): Readonl
   return resolveChanges(linked.layers, layerChanges(linked, written));
 }
 
-/** An entry is masked as its own namespace masks it. An inherited one is also masked where its consumer would mask it. */
-class Masking {
-  readonly #linked: Linked;
-  readonly #planned: ReadonlyMap<string, readonly LinkedEntry[]>;
-  readonly #masks = new Map<string, Masks>();
-  readonly #known = new Map<string, Secrecy>();
-
-  constructor(linked: Linked, changes: readonly EntryChange[]) {
-    this.#linked = linked;
-    this.#planned = groupBy(
-      changes.flatMap((change) => (change.op === 'put' ? change.entry : [])),
-      ({ namespace }) => namespace,
-    );
-  }
-
-  /** By the patterns of `namespace`, among the entries of `layer`. */
-  #among(namespace: string, layer: string): Masks {
-    const entries = (): readonly LinkedEntry[] => [...this.#linked.entriesOf(layer), ...(this.#planned.get(layer) ?? [])];
-    const name = `${namespace} ${layer}`;
-    const policy = policyInForce(namespace, this.#linked.policyOf);
-    const masks =
-      this.#masks.get(name) ??
-      masksAmong(policy, namespace === layer ? entries() : entries().filter(({ key }) => isMarked(policy, key) === true));
-    this.#masks.set(name, masks);
-    return masks;
-  }
-
-  atOrigin({ namespace, key, value, version, secret }: LinkedEntry): Secrecy {
-    if (secret !== undefined) return secret ? 'whole' : 'none';
-    const name = `${namespace} ${version} ${key}`;
-    const secrecy = this.#known.get(name) ?? secrecyOf(this.#among(namespace, namespace), key, value);
-    this.#known.set(name, secrecy);
-    return secrecy;
-  }
-
-  in(consumer: string, { key, before, after }: ResolvedChange<LinkedEntry>): Secrecy {
-    const found = [before, after].flatMap((entry) => {
-      if (entry === null) return [];
-      const masks = this.#among(consumer, entry.namespace);
-      const isMaskedHere = isMarked(masks, key) ?? masks.containsSecret?.(entry.value ?? '') === true;
-      return isMaskedHere || entry.value === undefined ? 'whole' : this.atOrigin(entry);
-    });
-    return SECRECIES.find((secrecy) => found.includes(secrecy)) ?? 'none';
-  }
-}
-
 function reachNotes(
   linked: Linked,
   outcomes: ReadonlyMap<string, Outcome<LinkedEntry>>,
@@ -131,7 +85,10 @@ function reachNotes(
 export function previewOf(linked: Linked, written: readonly Written[]): Preview {
   const changes = layerChanges(linked, written);
   const outcomes = resolveChanges(linked.layers, changes);
-  const masking = new Masking(linked, changes);
+  const masking = new ResolvedMasking(linked.policyOf, [
+    ...linked.layers.entries,
+    ...changes.flatMap((one) => (one.op === 'put' ? one.entry : [])),
+  ]);
   const rows = new Map<string, ResolvedRow & { readonly namespaces: string[] }>();
   const notes: Note[] = [];
   for (const [consumer, outcome] of [...outcomes].toSorted(([a], [b]) => (a < b ? -1 : 1))) {
@@ -145,13 +102,8 @@ export function previewOf(linked: Linked, written: readonly Written[]): Preview 
       const followsSource = isInherited(after) && (before === null || before.namespace === after?.namespace);
       rows.set(name, rows.get(name) ?? { ...change, secrecy, followsSource, namespaces: [] });
       rows.get(name)?.namespaces.push(consumer);
-      if (
-        before !== null &&
-        after?.namespace === consumer &&
-        masking.atOrigin(before) !== 'none' &&
-        masking.atOrigin({ ...after, secret: undefined }) === 'none'
-      )
-        notes.push({ path: consumer, text: `${key} overrides a secret of ${before.namespace}, but is not marked as secret here` });
+      const text = masking.warning(consumer, change);
+      if (text !== null) notes.push({ path: consumer, text });
     }
   }
   const reach = [...groupBy(written, ({ namespace }) => namespace)].flatMap(([source, own]) =>

@@ -2,7 +2,7 @@
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { printable } from '../text-table.ts';
-import type { LinkedEntry } from './linked.ts';
+import type { LinkedEntry } from '../../../lib/contract/resolved-masking.ts';
 import type { Preview, ResolvedRow } from './preview.ts';
 import { shownValues, typesText, valueLines } from './value-lines.ts';
 

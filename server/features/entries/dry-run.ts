@@ -1,5 +1,4 @@
 /** Validates a write as `writeEntries` would, predicts what the state machine would say to it, and writes nothing. */
-import { originChangeOf } from '../../../lib/contract/resolution.ts';
 import type { OriginChange } from '../../../lib/contract/schemas/inheritance.ts';
 import type { EntryRow, EntryState, Precondition } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
@@ -8,7 +7,7 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { toEntry } from '../../services/rows.ts';
 import { readDocument } from '../../services/rules/documents.ts';
-import { resolveWrite } from '../../services/rules/resolve-write.ts';
+import { previewWrite } from '../../services/rules/preview-changes.ts';
 import { validateOperations, type OperationInput, writeBody } from './write-entries.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 
@@ -68,9 +67,6 @@ export async function dryRunEntries(
     if (refusal !== null) throw refusal;
     entries.push(found.data);
   }
-  const outcome =
-    services.rules.sources(namespace).length === 0
-      ? null
-      : await resolveWrite(services, call, namespace, { namespace, operations: wanted });
-  return { ...read, data: { entries, namespaceCreated: read.data === null, resolved: outcome?.changes().map(originChangeOf) } };
+  const resolved = await previewWrite(services, call, namespace, wanted);
+  return { ...read, data: { entries, namespaceCreated: read.data === null, resolved } };
 }

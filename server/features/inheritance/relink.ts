@@ -1,5 +1,5 @@
 /** Checks a change of the sources of a namespace against the values that exist, and finds what it alters. */
-import { type LayerEntry, type ResolvedChange, originChangeOf, resolveIn } from '../../../lib/contract/resolution.ts';
+import { type LayerEntry, type ResolvedChange, resolveIn } from '../../../lib/contract/resolution.ts';
 import { DELETIONS_MAX, isProtectedKey, type PolicyContent, reviewInForce, schemasOfKey } from '../../../lib/contract/policy.ts';
 import { countOf } from '../../../lib/kernel/count-of.ts';
 import { requiredBy } from '../../../lib/contract/required.ts';
@@ -14,6 +14,7 @@ import { ServiceError } from '../../services/errors.ts';
 import { type Layer, readLayer } from '../../services/lists/read-layer.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
+import { previewChanges } from '../../services/rules/preview-changes.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
 import { schemaErrors } from '../schemas/match.ts';
 import { type LinkEdit, policiesAfter } from './link-rules.ts';
@@ -106,7 +107,9 @@ export async function relink(services: RolloutServices, caller: Call, edit: Edit
     .changes()
     .filter(({ effect }) => effect !== 'same');
   const clients = added.length === 0 ? [] : await clientWarnings(services, caller, path);
-  return { links: linkChangeOf(services, edit, changes), warnings: [...warnings, ...clients], absent };
+  const shown = { consumer: path, policyOf: policiesAfter(services, edit), entries, changes: changes.slice(0, LISTED_MAX) };
+  const links = { ...linkChangeOf(services, edit, changes), changes: previewChanges(services, caller, shown) };
+  return { links, warnings: [...warnings, ...clients], absent };
 }
 
 /** @throws ServiceError `required-key`, `link-conflict` */
@@ -122,7 +125,6 @@ function linkChangeOf(services: Services, edit: LinkEdit, changes: readonly Reso
   return {
     altered: altered.slice(0, LISTED_MAX),
     count: altered.length,
-    changes: changes.slice(0, LISTED_MAX).map(originChangeOf),
     lost: changes.filter(({ before }) => before !== null).length,
     protected: guarded.length > DELETIONS_MAX || undefined,
     emergency: isEmergency(services, edit, altered),

@@ -30,7 +30,7 @@ export function weakened(path: string, before: PolicyContent, after: PolicyConte
   const optional = (before.required ?? []).filter((key) => after.required?.includes(key) !== true);
   weaker.push(...optional.map((key) => `${key} is no longer required by the policy of ${where}`));
   const opened = (after.sharedWith ?? []).filter((pattern) => !covers(before.sharedWith ?? [], pattern));
-  weaker.push(...opened.map((pattern) => `administrators of ${pattern} can let their readers see the values of ${where}`));
+  weaker.push(...opened.map((pattern) => `${where} is shared with ${pattern}, whose administrators can let their readers see its values`));
   const known = before.except ?? [];
   const lost = rulesOf(before).filter((rule) => rulesOf(after).includes(rule));
   const excepted = lost.length === 0 ? [] : (after.except ?? []).filter((one) => !known.some((exempt) => isWithin(one, exempt)));

@@ -98,7 +98,7 @@ test('a policy file that drops a link needs a confirmation, and names the keys t
   cli.write({ 'policy.yaml': 'protected: true\n' });
   const line = 'policy set app/prod --file policy.yaml';
   const refused = await cli.confman(line);
-  expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('QUEUE is lost: it came from shared/prod')]);
+  expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('QUEUE is lost: "live" (text, from shared/prod)')]);
   expect((await cli.confman('policy set app/prod inherits=', { terminal: true, typed: ['n'] })).code).toBe(1);
   for (let at = 0; at < 10; at++) await ok(`put shared/prod K${at} 1`);
   expect((await cli.confman(`${line} --yes`)).stderr).toContain('--confirm app/prod');

@@ -22,7 +22,7 @@ import type { Entry } from '../../../../lib/contract/model.ts';
 import type { Session } from '../../../../lib/contract/schemas/access.ts';
 import type { Connection } from '../../connect.ts';
 import type { CoveringPlan, Plan } from '../../plan/plan.ts';
-import type { LinkedEntry } from '../../plan/linked.ts';
+import type { LinkedEntry } from '../../../../lib/contract/resolved-masking.ts';
 import { outcomesOf } from '../../plan/preview.ts';
 import type { Refused } from '../../plan/source.ts';
 

@@ -1,5 +1,6 @@
 /** Commands for policies. They know no field by name: the server validates the policy. */
 import { matchLines } from '../../../../lib/contract/policy-text.ts';
+import { linkChangeText } from '../../../../lib/contract/reach-text.ts';
 import { Policy } from '../../../../lib/contract/schemas/policies.ts';
 import { yamlData } from '../../../../lib/values/yaml-entries.ts';
 import { yamlFault } from '../../../../lib/values/yaml.ts';
@@ -130,12 +131,7 @@ function linkLines(links: PolicyChange['links']): readonly string[] {
   if (links === undefined) return [];
   const { altered, count, emergency, changes = [] } = links;
   if (count === 0) return ['no resolved value changes'];
-  const lines = changes.map(({ key, before, after }) => {
-    if (after === null) return `${key} is lost: it came from ${before?.origin}`;
-    return before === null
-      ? `${key} is added from ${after.origin}`
-      : `${key} gets the value of ${after.origin}, instead of ${before.origin}`;
-  });
+  const lines = changes.map(linkChangeText);
   const how = emergency ? ' without review, as an emergency' : '';
   // Nodes of version 0.4.0 name only the keys.
   return [

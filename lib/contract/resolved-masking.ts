@@ -1,0 +1,65 @@
+/** Decides which resolved values a preview masks. */
+import { groupBy } from '../kernel/group-by.ts';
+import { type PolicyOf, policyInForce } from './policy.ts';
+import type { LayerEntry, ResolvedChange } from './resolution.ts';
+import { type Masks, type Secrecy, isMarked, masksAmong, secrecyOf } from './secrets.ts';
+
+const SECRECIES: readonly Secrecy[] = ['whole', 'fields', 'none'];
+
+/** A stored entry, or without a version a planned one. */
+export interface LinkedEntry extends LayerEntry {
+  readonly version?: string | undefined;
+  /** Whether it is masked, where the caller could not tell: by the hidden policy of a source, or by what a file expands. */
+  readonly secret?: boolean | undefined;
+}
+
+/** An entry is masked as its own namespace masks it. An inherited one is also masked where its consumer would mask it. */
+export class ResolvedMasking {
+  readonly #policyOf: PolicyOf;
+  readonly #entries: ReadonlyMap<string, readonly LinkedEntry[]>;
+  readonly #masks = new Map<string, Masks>();
+  readonly #known = new Map<string, Secrecy>();
+
+  /** @param entries stored and planned ones of all layers. A value that contains a secret among them is masked too */
+  constructor(policyOf: PolicyOf, entries: readonly LinkedEntry[]) {
+    this.#policyOf = policyOf;
+    this.#entries = groupBy(entries, ({ namespace }) => namespace);
+  }
+
+  /** By the patterns of `namespace`, among the entries of `layer`. */
+  #among(namespace: string, layer: string): Masks {
+    const entries = this.#entries.get(layer) ?? [];
+    const name = `${namespace} ${layer}`;
+    const policy = policyInForce(namespace, this.#policyOf);
+    const masks =
+      this.#masks.get(name) ??
+      masksAmong(policy, namespace === layer ? entries : entries.filter(({ key }) => isMarked(policy, key) === true));
+    this.#masks.set(name, masks);
+    return masks;
+  }
+
+  atOrigin({ namespace, key, value, version, secret }: LinkedEntry): Secrecy {
+    if (secret !== undefined) return secret ? 'whole' : 'none';
+    const name = `${namespace} ${version} ${key}`;
+    const secrecy = this.#known.get(name) ?? secrecyOf(this.#among(namespace, namespace), key, value);
+    this.#known.set(name, secrecy);
+    return secrecy;
+  }
+
+  in(consumer: string, { key, before, after }: Pick<ResolvedChange<LinkedEntry>, 'key' | 'before' | 'after'>): Secrecy {
+    const found = [before, after].flatMap((entry) => {
+      if (entry === null) return [];
+      const masks = this.#among(consumer, entry.namespace);
+      const isMaskedHere = isMarked(masks, key) ?? masks.containsSecret?.(entry.value ?? '') === true;
+      return isMaskedHere || entry.value === undefined ? 'whole' : this.atOrigin(entry);
+    });
+    return SECRECIES.find((secrecy) => found.includes(secrecy)) ?? 'none';
+  }
+
+  /** Warns of an override that shows what its source masks; null for any other change. */
+  warning(consumer: string, { key, before, after }: ResolvedChange<LinkedEntry>): string | null {
+    if (before === null || before.namespace === consumer || after?.namespace !== consumer) return null;
+    const isExposed = this.atOrigin(before) !== 'none' && this.atOrigin({ ...after, secret: undefined }) === 'none';
+    return isExposed ? `${key} overrides a secret of ${before.namespace}, but is not marked as secret here` : null;
+  }
+}
