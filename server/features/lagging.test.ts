@@ -1,4 +1,6 @@
 /** Reads and writes on a node that is behind in some groups. `e2e/faults/lagging` calls every route on real processes. */
+import { once } from 'node:events';
+import { type IncomingMessage, request as httpRequest } from 'node:http';
 import { expect, test, vi } from 'vitest';
 import { EventReader } from '../http/testing/sse.ts';
 import { expectProblem } from '../http/testing/suite-api.ts';
@@ -121,4 +123,17 @@ test('a leader that applies nothing hands over, except for a revoked key', async
   await api.delete(`/api/v1/keys/${String(id)}`);
   cluster.leader = 'n1';
   expectProblem(await transfer(), 'no-leader');
+});
+
+test('a key that is revoked before its body arrives writes nothing through a node that is behind', async () => {
+  const { api, late } = await twoGroups();
+  const { id, secret } = (await api.post('/api/v1/keys', { name: 'app', role: 'editor' })).json;
+  const headers = { 'x-api-key': String(secret), 'x-confman-node': 'n3', 'content-type': 'application/json', expect: '100-continue' };
+  const write = httpRequest(`${nodes().urls[1]}${entry('shop')}`, { method: 'PUT', headers });
+  await once(write, 'continue');
+  await api.delete(`/api/v1/keys/${String(id)}`);
+  late.holdApply(true);
+  await api.put(entry('other'), { value: 'unapplied' });
+  const [response] = (await once(write.end('{"value":"new"}'), 'response')) as [IncomingMessage];
+  expect([response.resume().statusCode, (await api.get(entry('shop'))).json['value']]).toEqual([401, 'old']);
 });

@@ -11,7 +11,7 @@ import { GROUP_METHOD, withAuthenticatedIndex } from '../services/routing/remote
 import type { ApiReply, ApiRequest } from './exchange.ts';
 import type { ApiRuntime } from './runtime.ts';
 import { PUBLIC_URL_HEADER, publicUrlOf } from './public-url.ts';
-import { narrowedCaller } from '../services/reauthorize.ts';
+import { changedCaller, narrowedCaller } from '../services/reauthorize.ts';
 
 /** Header of a relayed request that is injected on the answering node: a nonce that only its process knows and that works once. */
 export const RELAY_HEADER = 'x-confman-relayed';
@@ -67,12 +67,14 @@ export async function relayTo(api: ApiRuntime, node: string, { request, reply, c
   if (isWrite(request)) headers['idempotency-key'] ??= Buffer.from(api.services.sources.randomBytes(16)).toString('hex');
   const onTimeout = waited ? 'fail' : call.consistency.onTimeout;
   headers['x-confman-on-timeout'] = onTimeout;
+  // The other node trusts the principal up to this node's present index, which may be past a revocation by now.
+  const principal = changedCaller(api.services, call, isWrite(request)) ?? call.principal;
   const relayed: RelayRequest = {
     method: request.method,
     url: withoutRelayParameters(request.raw.url ?? '/'),
     headers,
     body,
-    principal: encodePrincipal(withAuthenticatedIndex(api.services.engine, call.principal)),
+    principal: encodePrincipal(withAuthenticatedIndex(api.services.engine, principal)),
   };
   const outcome = await api.services.engine.relay(node, relayed, { timeoutMs: waitMs + RELAY_SLACK_MS, signal: call.gone() });
   if (outcome.kind !== 'answered')
