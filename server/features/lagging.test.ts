@@ -137,3 +137,19 @@ test('a key that is revoked before its body arrives writes nothing through a nod
   const [response] = (await once(write.end('{"value":"new"}'), 'response')) as [IncomingMessage];
   expect([response.resume().statusCode, (await api.get(entry('shop'))).json['value']]).toEqual([401, 'old']);
 });
+
+test('a node that is behind only in default sends a revoked key no backup with newer values', async () => {
+  const { api, late, at } = await twoGroups();
+  const { id, secret } = (await api.post('/api/v1/keys', { name: 'ops', role: 'admin' })).json;
+  const backup = async (headers = {}) =>
+    api.post('/api/v1/backup', undefined, { ...at, key: String(secret), headers: { ...headers, 'x-confman-consistency': 'eventual' } });
+  late.holdApply(true);
+  expect((await backup()).status).toBe(200);
+  await api.delete(`/api/v1/keys/${String(id)}`);
+  await api.put(entry('shop'), { value: 'new' });
+  expectProblem(await backup(BRIEFLY), 'rules-not-reached');
+  const waiting = backup();
+  await expect.poll(() => late.waiters()).toBe(1);
+  late.holdApply(false);
+  expectProblem(await waiting, 'unauthenticated');
+});

@@ -9,6 +9,7 @@ import { maxWaitOf } from '../../services/routing/replica-reads.ts';
 import { isReachable } from '../encryption/status.ts';
 import { ClientGone, ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
+import { narrowedCaller } from '../../services/reauthorize.ts';
 
 const BUSY_RETRY_MS = 5_000;
 
@@ -84,10 +85,23 @@ export async function startBackup(services: Services, call: Call, signal: AbortS
       throw new ClientGone();
   }
   const { backup } = outcome;
+  await requireRulesOfCopies(services, asked).catch(async (error: unknown) => {
+    await backup.close();
+    throw error;
+  });
   services.rules.epoch();
   if (services.rules.restrictions.length > 0) services.readAudit.backup(call);
   const applied = backup.groups.find(({ group }) => group === CLUSTER_GROUP)?.applied ?? first.applied;
   return { ...first, applied, data: backup };
+}
+
+/** A copy may be newer than a revocation that this node has not applied. So the caller is checked by the rules that each group has seen. */
+async function requireRulesOfCopies(services: Services, call: Call): Promise<void> {
+  const { engine, gate } = services;
+  const query = { type: 'guard' } as const;
+  for (const group of engine.groups()) await gate.pass(query, engine.read(group, query), call);
+  const principal = narrowedCaller(services, call);
+  if (principal !== null) requireCluster(principal);
 }
 
 /** Returns the keys of a backup that no reachable node has in its key file. */
