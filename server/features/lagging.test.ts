@@ -153,3 +153,14 @@ test('a node that is behind only in default sends a revoked key no backup with n
   late.holdApply(false);
   expectProblem(await waiting, 'unauthenticated');
 });
+
+test.for(['forward', 'redirect'])('a request that has written is not sent to the leader by On-Timeout: %s', async (onTimeout) => {
+  const { api, cluster, late, at } = await twoGroups();
+  await nodes().group('h');
+  late.holdApply(true);
+  // One group does not confirm the policy, so its matches are read with the caller's own consistency.
+  cluster.fates.push('commit', 'commit', 'storage-full');
+  const headers = { 'x-confman-on-timeout': onTimeout };
+  const { status, json } = await api.put('/api/v1/namespaces/shop/policy', { restricted: ['k'] }, { ...at, headers });
+  expect({ status, json }).toMatchObject({ status: 200, json: { revision: 1, pending: ['h'] } });
+});

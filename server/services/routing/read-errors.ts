@@ -95,10 +95,10 @@ export function quorumBehind(engine: Engine, group: string): ServiceError {
 
 /**
  * The end of a read at its deadline: `failure`, or the leader's address if `On-Timeout` asks for it. A relayed request is not sent on
- * again.
+ * again, nor is one that has written: it would be applied twice.
  */
 export function afterTimeout(engine: Engine, group: string, call: Call, failure: ServiceError): Error {
-  const { onTimeout } = call.consistency;
+  const onTimeout = call.fallback?.action === 'read-remotely' ? 'fail' : call.consistency.onTimeout;
   const { leader } = engine.view(group);
   if (onTimeout === 'fail' || leader === null || leader.node === engine.nodeId) return failure;
   if (onTimeout === 'redirect') return new LeaderRedirect(leader);
