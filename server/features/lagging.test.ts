@@ -164,3 +164,12 @@ test.for(['forward', 'redirect'])('a request that has written is not sent to the
   const { status, json } = await api.put('/api/v1/namespaces/shop/policy', { restricted: ['k'] }, { ...at, headers });
   expect({ status, json }).toMatchObject({ status: 200, json: { revision: 1, pending: ['h'] } });
 });
+
+test('a refusal of a later command does not hide an earlier one', async () => {
+  const { api, cluster } = await twoGroups();
+  await api.put(entry('shop/a'), { value: 'v' });
+  cluster.fates.push('commit', 'too-busy');
+  expect((await api.delete('/v1/kv/shop/?recurse')).text).toContain('the change was made, at least in part');
+  cluster.fates.push('too-busy');
+  expect((await api.delete('/v1/kv/shop/?recurse')).text).not.toContain('was made');
+});

@@ -38,7 +38,7 @@ export function fallbackOf(
 export async function outcomeOf(services: Services, call: Call, caller: Caller | null, error: unknown): Promise<unknown> {
   const { fallback } = call;
   if (fallback === undefined || !(error instanceof ServiceError) || error.decidedAt !== null) return error;
-  if (READ_FAILURES.has(error.code)) return withEffect(error, fallback);
+  if (READ_FAILURES.has(error.code) || hidesEarlierStep(error, fallback)) return withEffect(error, fallback);
   const { engine, lag, rules } = services;
   if (fallback.action !== 'forward' || !STATE_DEPENDENT.has(PROBLEMS[error.code].status) || lag.otherLeader(CLUSTER_GROUP) === null)
     return error;
@@ -50,6 +50,11 @@ export async function outcomeOf(services: Services, call: Call, caller: Caller |
   } catch (forward) {
     return forward;
   }
+}
+
+/** Whether a later command was refused for now, in words that suggest that nothing was written. An error with a cause names the steps itself. */
+function hidesEarlierStep({ code, cause }: ServiceError, { written }: Fallback): boolean {
+  return written !== null && PROBLEMS[code].retryable && code !== 'write-outcome-unknown' && !(cause instanceof ServiceError);
 }
 
 function withEffect({ code, message, extras }: ServiceError, { written }: Fallback): ServiceError {

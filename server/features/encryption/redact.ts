@@ -120,9 +120,10 @@ export async function redact(
   const ports = services.groupClient(AbortSignal.timeout(REDACTION_MS));
   const by = { keyId: call.principal.keyId, name: call.principal.name };
   const propose = async (group: string, rows: readonly TextRow[], note: string): Promise<LogPosition> => {
-    markProposed(call, { idempotencyKey: undefined });
+    markProposed(call, null);
     const outcome = await ports.propose(group, { type: 'redact', by, message: note, length: text.length, rows });
     if (outcome.kind !== 'applied') throw unavailable(group);
+    markProposed(call, { idempotencyKey: undefined });
     return outcome.applied.position;
   };
   const tally = new Tally();
