@@ -311,6 +311,19 @@ describe('the error of a write', () => {
     expect(await failure(client().config.put('app', 'k', { value: '1' }))).toMatchObject({ code, outcomeUnknown: true });
   });
 
+  test('stays unknown if a retry is refused for good, which the first attempt may have caused', async () => {
+    server.script((_, number) => (number === 1 ? cut : problem('version-conflict')));
+    const error = await failure(client().policies.put('app', { protected: true }, { ifMatch: '1' }));
+    expect(error).toMatchObject({ code: 'version-conflict', outcomeUnknown: true });
+  });
+
+  test('is a conflict of an entry after a lost response, because the log would have replayed a success', async () => {
+    const conflict = problem('version-conflict', { current: null });
+    server.script((_, number) => (number === 1 ? cut : conflict));
+    const error = await failure(client().config.put('app', 'k', { value: '1' }, { ifMatch: '1:1' }));
+    expect(error).toMatchObject({ code: 'version-conflict', outcomeUnknown: false });
+  });
+
   test('claims no effect of a dry run, or of a request that was never sent', async () => {
     server.script(() => cut);
     const [endpoint] = [other.url, await other.stop()];

@@ -29,14 +29,15 @@ export function mayHaveTakenEffect({ problem, code, status, cause }: ConfmanErro
 
 /**
  * Returns the error of a write of which an attempt may have taken effect. A temporary refusal of a later attempt says nothing about that
- * one.
+ * one, and a final one may be its consequence: the revision of a policy is compared before the idempotency key.
  */
 export function withUnknownOutcome(last: ConfmanError, unknown: ConfmanError): ConfmanError {
   const isRefusal = last.problem !== null && !mayHaveTakenEffect(last);
-  if (isRefusal && !last.retryable) return last;
-  const error = isRefusal ? unknown : last;
+  // The conflict of an entry comes from the log, which would have replayed a success.
+  if (last.problem?.current !== undefined) return last;
+  const error = isRefusal && last.retryable ? unknown : last;
   // The advice to retry with the problem's key is for callers without this client.
   const cause = error.message.replace(/: (?:repeat the request|retry it) with.*/, '');
-  const message = cause.startsWith('the change ') ? cause : `${cause}; the change may have been made`;
+  const message = cause.startsWith('the change was ') ? cause : `${cause}; the change may have been made`;
   return Object.assign(error, { message, outcomeUnknown: true });
 }
