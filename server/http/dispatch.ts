@@ -1,5 +1,6 @@
 /** Handles a request after authentication: reads parameters and body, calls the route or relays to another node, and sends the answer. */
 import { READER_NAME } from '../../lib/contract/schemas/readers.ts';
+import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import type { Call } from '../services/call.ts';
 import { ClientGone, LeaderForward, LeaderRedirect, ServiceError } from '../services/errors.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
@@ -161,6 +162,24 @@ function noteRefusedReader({ readers }: ApiRuntime, { method, params, raw }: Api
   if (method === 'GET' && namespace !== undefined && key === undefined && READER_NAME.test(name)) readers.refuse(name, namespace);
 }
 
+/** Has the leader serve a request. With an external log, a node that cannot reach it can still write, so one that is current does. */
+async function forward<A extends ApiRuntime>(
+  api: A,
+  route: ApiRoute<A>,
+  { node, instead }: LeaderForward,
+  relayed: Relayed,
+): Promise<void> {
+  const { request, reply, call } = relayed;
+  try {
+    await relayTo(api, node, { ...relayed, instead, waited: true });
+  } catch (error) {
+    const { appliedIndex, commitIndex } = api.services.engine.view(DEFAULT_GROUP);
+    if (error !== instead || call.fallback?.action !== 'forward' || request.caller === null || appliedIndex < commitIndex) throw error;
+    request.caller = { ...request.caller, staysHere: true };
+    handlerOf(api, route)(request, reply);
+  }
+}
+
 async function fail<A extends ApiRuntime>(
   api: A,
   route: ApiRoute<A>,
@@ -187,7 +206,7 @@ async function fail<A extends ApiRuntime>(
     ) {
       sendRedirect(api, request, reply, caller, error.url);
     } else if (error instanceof LeaderForward && call !== null) {
-      await relayTo(api, error.node, { request, reply, call, body: bytesOf(request), instead: error.instead, waited: true });
+      await forward(api, route, error, { request, reply, call, body: bytesOf(request) });
     } else {
       if (error instanceof ServiceError && error.code === 'reveal-required') noteRefusedReader(api, request);
       sendProblem(api, request, reply, caller, error);

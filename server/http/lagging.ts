@@ -28,7 +28,8 @@ export function fallbackOf(
 ): Fallback | undefined {
   // Only an authenticated request can be relayed, and only once.
   const action = whenBehind ?? (kind !== 'write' ? null : right === 'open' ? 'read-remotely' : 'forward');
-  return action === null ? undefined : { action: action === 'forward' && caller?.relayed === true ? 'wait' : action, written: null };
+  const staysHere = caller?.relayed === true || caller?.staysHere === true;
+  return action === null ? undefined : { action: action === 'forward' && staysHere ? 'wait' : action, written: null };
 }
 
 /**

@@ -24,6 +24,8 @@ export interface Caller {
   /** State in which the caller's key was found; null if another node has authenticated it. */
   readonly applied: LogPosition | null;
   readonly relayed: boolean;
+  /** Set once the leader could not be reached, so that the request is not forwarded again. */
+  readonly staysHere?: true | undefined;
   /** Epoch of the rules on this node when the request arrived. */
   readonly rulesEpoch: number;
 }

@@ -119,3 +119,10 @@ test.for([{}, { 'idempotency-key': 'once' }])(
     expect(await secretOf('PUT /webhooks/ci', { url: 'https://hooks.invalid/a', paused: true }, 'secret')).toMatch(/^whsec_/);
   },
 );
+
+test('a current node removes a user itself if it can write but not relay, as with an external log', async () => {
+  const fixture = await IdentityFixture.start();
+  const { id } = await fixture.ok('POST /users', ANN);
+  fixture.apis.cluster.cut.add('n1');
+  expect((await fixture.send(fixture.admin, `DELETE /people/${String(id)}`, undefined, 1)).json).toMatchObject({ id, remainingRules: [] });
+});
