@@ -19,8 +19,10 @@ const EMPTY = new Uint8Array(0);
 
 export async function relayTo(context: RelayContext, node: string, request: RelayRequest, timeoutMs: number): Promise<RelayOutcome> {
   if (node === context.self) {
-    const answer = await context.server(request);
-    return answer === null ? { kind: 'unreachable' } : { kind: 'answered', answer };
+    return context.server(request).then(
+      (answer) => (answer === null ? { kind: 'unreachable' } : { kind: 'answered', answer }),
+      () => ({ kind: 'timeout' }),
+    );
   }
   if (!context.members.some(({ name }) => name === node)) return { kind: 'unknown-node' };
   const { body, ...header } = request;
@@ -32,7 +34,9 @@ export async function relayTo(context: RelayContext, node: string, request: Rela
     // The tail is a view of the frame, and the answer outlives that.
     return { kind: 'answered', answer: { ...(answer as Omit<RelayAnswer, 'body'>), body: tail.slice() } };
   } catch (error) {
-    return { kind: error instanceof PeerError && error.kind !== 'outcome-unknown' ? 'unreachable' : 'timeout' };
+    // After `internal`, the other node may have served the request.
+    const isUnserved = error instanceof PeerError && error.kind !== 'outcome-unknown' && error.code !== 'internal';
+    return { kind: isUnserved ? 'unreachable' : 'timeout' };
   }
 }
 

@@ -1,6 +1,7 @@
 import { MessageChannel } from 'node:worker_threads';
 import { expect, test, vi } from 'vitest';
 import type { RelayRequest } from '../../engine/types.ts';
+import { relayTo } from '../relay.ts';
 import { EngineHost, type EngineHostOptions } from './engine-host.ts';
 
 const request: RelayRequest = { method: 'GET', url: '/', headers: {}, body: null, principal: '{}' };
@@ -29,19 +30,26 @@ test('tells whoever asked a thread that has ended at once, asks another thread f
     expect(engines.connect(port1).client).toBe(name === 'main' ? 0 : 1);
     port2.postMessage([{ type: 'serve-relays' }]);
   }
-  // Until the thread serves relays, a relayed request gets null at once. Such answers are skipped.
+  // Until the thread serves relays, a relayed request is refused at once. Such answers are skipped.
   let waiting: Promise<unknown> = Promise.resolve(null);
   await vi.waitFor(async () => {
-    const relay = engines.serveRelay(request);
+    const relay = relayTo(
+      { self: 'n1', members: [], transport: null as never, server: async (one) => engines.serveRelay(one) },
+      'n1',
+      request,
+      0,
+    );
     await new Promise((resolve) => setImmediate(resolve));
     expect(asked).toContain('web');
     waiting = relay;
   });
   web.port2.close();
-  expect(await waiting).toBeNull();
+  // The thread may have written before it ended.
+  expect(await waiting).toEqual({ kind: 'timeout' });
   asked.length = 0;
-  void engines.serveRelay(request);
+  const last = engines.serveRelay(request);
   await vi.waitFor(() => expect(asked).toEqual(['main']));
   expect(engines.connect(new MessageChannel().port1).client).toBe(1);
   main.port2.close();
+  await expect(last).rejects.toThrow('has not responded');
 });

@@ -45,7 +45,10 @@ export class EngineHost {
   readonly #opened = new Map<string, GroupOpened>();
   /** Known nodes. The list only grows, because the shared status refers to positions in it. */
   #nodes: readonly NodePlace[] = [];
-  readonly #relays = new Map<number, { readonly client: Client; readonly settle: (answer: RelayAnswer | null) => void }>();
+  readonly #relays = new Map<
+    number,
+    { readonly client: Client; readonly settle: (answer: RelayAnswer | null) => void; readonly lose: () => void }
+  >();
   #nextRelay = 1;
 
   constructor(options: EngineHostOptions) {
@@ -85,11 +88,7 @@ export class EngineHost {
     if (this.#clients[index] !== client) return;
     this.#clients[index] = null;
     for (const slot of this.#slots.values()) this.#sharedStatus.want(slot, index, null);
-    for (const [id, relay] of this.#relays) {
-      if (relay.client !== client) continue;
-      this.#relays.delete(id);
-      relay.settle(null);
-    }
+    for (const relay of this.#relays.values()) if (relay.client === client) relay.lose();
   }
 
   #toAll(message: HostMessage): void {
@@ -245,6 +244,7 @@ export class EngineHost {
    * Passes a request of another node to the thread that serves the API.
    *
    * @returns null if no thread does
+   * @throws if the thread has got the request, and may have served it, but sends no response
    */
   serveRelay(request: RelayRequest): Promise<RelayAnswer | null> {
     // The newest listener answers relayed requests. An older one replaces it while that thread is away.
@@ -252,16 +252,18 @@ export class EngineHost {
     if (client === null) return Promise.resolve(null);
     const id = this.#nextRelay;
     this.#nextRelay += 1;
-    return new Promise((resolve) => {
-      const cancel = this.#options.runtime.after(RELAY_MS_MAX, () => {
+    return new Promise((resolve, reject) => {
+      const lose = (): void => {
+        cancel();
         this.#relays.delete(id);
-        resolve(null);
-      });
+        reject(new Error('the thread that got a relayed request has not responded'));
+      };
+      const cancel = this.#options.runtime.after(RELAY_MS_MAX, lose);
       const settle = (answer: RelayAnswer | null): void => {
         cancel();
         resolve(answer);
       };
-      this.#relays.set(id, { client, settle });
+      this.#relays.set(id, { client, settle, lose });
       client.out.send({ type: 'relay', id, request });
     });
   }
