@@ -152,7 +152,7 @@ async function relayNamed(api: ApiRuntime, route: AnyRoute, node: string, relaye
       errors: [{ parameter: 'X-Confman-Node', detail: 'not for streams' }],
     });
   }
-  await relayTo(api, node, { ...relayed, instead: unreachable(node), waited: false });
+  await relayTo(api, node, { ...relayed, route, instead: unreachable(node), waited: false });
   return null;
 }
 
@@ -171,7 +171,7 @@ async function forward<A extends ApiRuntime>(
 ): Promise<void> {
   const { request, reply, call } = relayed;
   try {
-    await relayTo(api, node, { ...relayed, instead, waited: true });
+    await relayTo(api, node, { ...relayed, route, instead, waited: true });
   } catch (error) {
     const { appliedIndex, commitIndex } = api.services.engine.view(DEFAULT_GROUP);
     if (error !== instead || call.fallback?.action !== 'forward' || request.caller === null || appliedIndex < commitIndex) throw error;

@@ -45,7 +45,7 @@ function* piecesOf(chunk: string | Uint8Array): Generator<string | Uint8Array> {
 /** Writes all of `chunks` and ends the response. Ends early if the client is gone or stalls. */
 export async function pumpStream(
   response: ServerResponse,
-  chunks: AsyncIterable<string | Uint8Array>,
+  chunks: AsyncIterable<string | Uint8Array> | Iterable<string | Uint8Array>,
   stallMs = STREAM_STALL_MS_MAX,
 ): Promise<'ended' | 'cut'> {
   for await (const chunk of chunks) {

@@ -9,6 +9,8 @@ import { ServiceError } from '../services/errors.ts';
 import { handleRemote } from '../services/routing/remote-handler.ts';
 import { GROUP_METHOD, withAuthenticatedIndex } from '../services/routing/remote.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
+import { longPollMs, waitApplied } from './prefer.ts';
+import type { AnyRoute } from './route.ts';
 import type { ApiRuntime } from './runtime.ts';
 import { PUBLIC_URL_HEADER, publicUrlOf } from './public-url.ts';
 import { changedCaller, narrowedCaller } from '../services/reauthorize.ts';
@@ -41,6 +43,7 @@ const DROPPED_ANSWER_HEADERS = new Set(['connection', 'content-length', 'date', 
 /** Extra time for the answering node beyond the wait that the caller allows. */
 const RELAY_SLACK_MS = 2_000;
 const FORWARD_WAIT_MS_MIN = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 
 export interface RelayInput {
   readonly request: ApiRequest;
@@ -51,10 +54,38 @@ export interface RelayInput {
   readonly instead: ServiceError;
   /** Whether this node has waited already. The other one then gets a minimum of time, even if the caller's is over. */
   readonly waited: boolean;
+  readonly route?: Pick<AnyRoute, 'isLongPoll'>;
 }
 
 /** Has another node answer, and passes its answer on. */
-export async function relayTo(api: ApiRuntime, node: string, { request, reply, call, body, instead, waited }: RelayInput): Promise<void> {
+export async function relayTo(api: ApiRuntime, node: string, input: RelayInput): Promise<void> {
+  const { request, reply, call, route } = input;
+  const pollMs = route?.isLongPoll === true ? longPollMs(request.raw) : 0;
+  const answer = await (pollMs === 0 ? exchange(api, node, input) : api.pathWaits.counted(async () => poll(api, node, input, pollMs)));
+  const answered: string[] = ['x-request-id', call.requestId];
+  for (const [name, value] of Object.entries(answer.headers)) {
+    if (!DROPPED_ANSWER_HEADERS.has(name)) answered.push(name, value);
+  }
+  if (answer.status !== 304 && answer.status !== 204) answered.push('content-length', String(answer.body.byteLength));
+  reply.hijack();
+  reply.raw.writeHead(answer.status, answered);
+  reply.raw.end(Buffer.from(answer.body));
+}
+
+/** A long poll waits on this node, and repeats its request. Waiting on the other would use up the peer requests that writes need. */
+async function poll(api: ApiRuntime, node: string, input: RelayInput, pollMs: number): Promise<RelayAnswer> {
+  const { waits } = api.services;
+  const deadlineMs = waits.nowMs() + pollMs - (performance.now() - input.request.startedMs);
+  for (;;) {
+    const answer = await exchange(api, node, input);
+    const restMs = waits.restMs(deadlineMs);
+    if (answer.status >= 400) return answer;
+    if (answer.status !== 304 || restMs === 0) return { ...answer, headers: { ...answer.headers, ...waitApplied(pollMs) } };
+    await waits.pause(Math.ceil(Math.min(restMs, POLL_INTERVAL_MS)), Infinity, input.call.gone());
+  }
+}
+
+async function exchange(api: ApiRuntime, node: string, { request, call, body, instead, waited }: RelayInput): Promise<RelayAnswer> {
   const askedMs = call.consistency.maxWaitMs ?? (isWrite(request) ? api.settings.writeDeadlineMs : MAX_WAIT_MS_DEFAULT);
   const waitMs = waited ? Math.max(askedMs, FORWARD_WAIT_MS_MIN) : askedMs;
   const headers: Record<string, string> = { 'x-request-id': call.requestId, 'x-confman-max-wait': `${Math.round(waitMs)}ms` };
@@ -81,15 +112,7 @@ export async function relayTo(api: ApiRuntime, node: string, { request, reply, c
     throw outcome.kind === 'timeout' && isWrite(request) ? outcomeUnknown(node, headers['idempotency-key'] ?? '') : instead;
   // Only this node knows whether it still trusts the issuer of a workload token.
   if (!isWrite(request) && call.principal.vouched !== undefined && narrowedCaller(api.services, call) !== null) throw instead;
-  const { answer } = outcome;
-  const answered: string[] = ['x-request-id', call.requestId];
-  for (const [name, value] of Object.entries(answer.headers)) {
-    if (!DROPPED_ANSWER_HEADERS.has(name)) answered.push(name, value);
-  }
-  if (answer.status !== 304 && answer.status !== 204) answered.push('content-length', String(answer.body.byteLength));
-  reply.hijack();
-  reply.raw.writeHead(answer.status, answered);
-  reply.raw.end(Buffer.from(answer.body));
+  return outcome.answer;
 }
 
 function isWrite(request: ApiRequest): boolean {

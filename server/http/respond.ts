@@ -1,5 +1,6 @@
 /** Sends answers and problems, with the headers that all of them carry. */
 import type { ServerResponse } from 'node:http';
+import { TLSSocket } from 'node:tls';
 import type { LogPosition } from '../../lib/contract/model.ts';
 import { HEADERS } from '../../lib/contract/headers.ts';
 import type { Call } from '../services/call.ts';
@@ -17,11 +18,17 @@ import type { AnswerFacts, HeaderList } from './version-headers.ts';
 const REPLAYED = HEADERS.idempotentReplayed.toLowerCase();
 const VARY = 'Accept, Authorization, X-Api-Key, Cookie, X-Confman-Min-Version, X-Confman-Consistency';
 const NO_STORE = 'private, no-store';
+const COPIED_BYTES_MAX = 64 * 1024;
 
 interface TextBody {
   readonly text: string | Buffer;
   /** Length in UTF-8, if it is known. */
   readonly bytes?: number;
+}
+
+/** TLS encrypts all that it is given at once, so each slow client would have its own copy of a shared buffer. */
+function isCopiedWhole({ socket }: ServerResponse, text: string | Buffer): boolean {
+  return text.length > COPIED_BYTES_MAX && typeof text !== 'string' && socket instanceof TLSSocket;
 }
 
 /**
@@ -39,7 +46,8 @@ function write(api: ApiRuntime, request: ApiRequest, reply: ApiReply, status: nu
   reply.hijack();
   raw.writeHead(status, all);
   // The responses to a batch of requests are written together, after all its handlers have run. ASCII needs no conversion.
-  process.nextTick(() => raw.end(text, bytes === text.length ? 'latin1' : 'utf8'));
+  if (isCopiedWhole(raw, text)) void pumpStream(raw, [text]);
+  else process.nextTick(() => raw.end(text, bytes === text.length ? 'latin1' : 'utf8'));
   api.metrics.durations(request.method, request.routeOptions.url ?? 'none', status).answered(request.startedMs);
 }
 

@@ -50,6 +50,8 @@ export interface Route<Q = unknown, B = unknown, A extends ApiRuntime = ApiRunti
    * wait. A request with a password is never forwarded.
    */
   readonly whenBehind?: 'forward' | 'read-remotely' | undefined;
+  /** Whether a conditional request with `Prefer: wait` waits for a change. */
+  readonly isLongPoll?: true | undefined;
   readonly summary: string;
   readonly description?: string | undefined;
   readonly query?: z.ZodType<Q> | undefined;

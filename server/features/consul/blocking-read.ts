@@ -41,23 +41,23 @@ export async function blockingRead(
   const subject = question.kind === 'entry' ? { path: question.path, isPrefix: false } : { path: question.prefix, isPrefix: true };
   const wait = await waits.begin([subject]);
   const ends = services.waits.signal(call.gone());
+  /** Null if the query has to wait. A function of its own, so that the wait holds nothing that was read. */
+  const news = async (isSure: boolean): Promise<ReadResult<readonly PathFound[]> | null> => {
+    // With several groups the index is a sum, which does not show which of them is behind. Only `?stale` accepts that.
+    const mode: ConsistencyMode = isSure || (map.groups.length > 1 && asked !== 'eventual') ? 'linearizable' : 'eventual';
+    const read = await readPaths(services, inMode(call, mode), [question]);
+    const seen = Math.min(...read.data.map(shownIndex));
+    if (seen > index || (seen < index && mode === 'linearizable')) return read;
+    if (seen < index) return news(true);
+    reader.has(stateOf(read));
+    return sources.tickMs() >= deadlineMs ? read : null;
+  };
   try {
-    for (let isSure = false; ;) {
-      // With several groups the index is a sum, which does not show which of them is behind. Only `?stale` accepts that.
-      const mode: ConsistencyMode = isSure || (map.groups.length > 1 && asked !== 'eventual') ? 'linearizable' : 'eventual';
-      const read = await readPaths(services, inMode(call, mode), [question]);
-      const seen = Math.min(...read.data.map(shownIndex));
-      if (seen > index || (seen < index && mode === 'linearizable')) return read;
-      if (seen < index) {
-        isSure = true;
-        continue;
-      }
-      reader.has(stateOf(read));
-      const restMs = deadlineMs - sources.tickMs();
-      if (restMs <= 0) return read;
-      await wait.next(restMs, ends.signal);
+    for (;;) {
+      const read = await news(false);
+      if (read !== null) return read;
+      await wait.next(Math.max(0, deadlineMs - sources.tickMs()), ends.signal);
       services.waits.throwIfEnded(call.gone());
-      isSure = false;
     }
   } finally {
     ends.release();

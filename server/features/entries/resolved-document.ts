@@ -32,9 +32,13 @@ function textOf(namespace: string, items: readonly Item[], { format, plain }: Re
   return withKeptKeys(format, text, omitted) ?? text;
 }
 
+export function documentOf(text: string, contentType: string): ResolvedDocument {
+  const body = Buffer.from(text);
+  return { body, contentType, etag: `"${hash('sha256', body, 'base64url').slice(0, 27)}"` };
+}
+
 export function resolvedDocument(namespace: string, items: readonly Item[], query: ResolvedQuery): ResolvedDocument {
-  const body = Buffer.from(textOf(namespace, items, query));
   const { format } = query;
   const contentType = format === 'entries' || format === 'json' ? JSON_TYPE : VALUE_CONTENT_TYPE[format === 'yaml' ? 'yaml' : 'text'];
-  return { body, contentType, etag: `"${hash('sha256', body, 'base64url').slice(0, 27)}"` };
+  return documentOf(textOf(namespace, items, query), contentType);
 }

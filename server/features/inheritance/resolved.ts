@@ -1,12 +1,10 @@
 /** The route `resolved`: all values of a namespace with those that it inherits, optionally as a long poll. */
-import { LRUCache } from 'lru-cache';
 import { inKeyOrder, resolveLayers } from '../../../lib/contract/inheritance.ts';
 import { pathOf } from '../../../lib/contract/paths.ts';
 import { Resolved } from '../../../lib/contract/schemas/entries.ts';
 import { ResolvedQuery } from '../../../lib/contract/schemas/queries.ts';
 import { isUnchanged } from '../../http/preconditions.ts';
-import { preferredWaitMs } from '../../http/prefer.ts';
-import { header } from '../../http/request-context.ts';
+import { longPollMs, waitApplied } from '../../http/prefer.ts';
 import type { Answer } from '../../http/response.ts';
 import { type RouteContext, route } from '../../http/route.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
@@ -14,16 +12,11 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { readLayers } from '../../services/lists/layers.ts';
-import { readLayer } from '../../services/lists/read-layer.ts';
 import { narrowedCaller } from '../../services/reauthorize.ts';
 import { withLinks } from '../../services/rules/links.ts';
 import type { PathWait } from '../../services/streams/path-waits.ts';
 import { type ResolvedDocument, resolvedDocument } from '../entries/resolved-document.ts';
-
-const SHARED_BYTES_MAX = 8 * 1024 * 1024;
-
-/** Recent documents by the states that they show, so that the long polls which one change wakes share the rendering. */
-const shared = new WeakMap<Services, LRUCache<string, ResolvedDocument>>();
+import { sharedReads } from './shared-reads.ts';
 
 async function readDocument(
   services: Services,
@@ -32,39 +25,41 @@ async function readDocument(
   query: ResolvedQuery,
 ): Promise<ReadResult<ResolvedDocument>> {
   requireNamespace(call.principal, 'read', namespace);
+  const shared = sharedReads(services);
   const read = await withLinks(services, call, namespace, async (sources) =>
     readLayers(services, call, {
       consumer: namespace,
       namespaces: [...sources, namespace],
       prefix: '',
-      read: async (by, layer) => readLayer(services, by, layer, { prefix: '', values: true }),
+      read: async (by, layer) => shared.layer(by, layer, { prefix: '', values: true }),
     }),
   );
-  const layers = read.data;
-  if (layers.at(-1)?.data.exists !== true)
-    throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
-  const cache = shared.get(services) ?? new LRUCache({ maxSize: SHARED_BYTES_MAX, sizeCalculation: ({ body }) => body.length + 1024 });
-  shared.set(services, cache);
-  const state = [layers.map(({ group, applied, data }) => [group, applied.index, data.namespace]), query.format, query.plain].join();
-  // What is omitted depends on the policies, which are not part of that state.
-  const isWhole = read.restricted !== true || call.restricted !== 'omit';
+  const layers = read.data.map(({ data }) => data);
+  if (layers.at(-1)?.exists !== true) throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
   const render = (): ResolvedDocument =>
-    resolvedDocument(namespace, inKeyOrder(resolveLayers(layers.map(({ data }) => data.rows())).values()), query);
-  const document = (isWhole ? cache.get(state) : undefined) ?? render();
-  if (isWhole) cache.set(state, document);
-  return { ...read, data: document };
+    resolvedDocument(namespace, inKeyOrder(resolveLayers(layers.map((layer) => layer.rows())).values()), query);
+  return { ...read, data: shared.document(layers, ['resolved', query], render) };
 }
 
 async function resolve({ api, call, params: { namespace }, query, request }: RouteContext<ResolvedQuery, null>): Promise<Answer> {
   const { services, pathWaits } = api;
   requireNamespace(call.principal, 'read', namespace);
   const known = request.headers['if-none-match'];
-  const waitMs = known === undefined ? 0 : preferredWaitMs(header(request.raw, 'prefer'));
+  const waitMs = longPollMs(request.raw);
   const deadlineMs = services.waits.nowMs() + waitMs;
   const ends = services.waits.signal(call.gone());
   let wait: PathWait | null = null;
   let sources: readonly string[] = [];
   const isOutdated = (): boolean => services.rules.sources(namespace).join() !== sources.join();
+  /** Null if the poll has to wait. A function of its own, so that the wait holds nothing that was read. */
+  const responseFor = async (caller: Call): Promise<Answer | null> => {
+    const read = await readDocument(services, caller, namespace, query);
+    const { body, contentType, etag } = read.data;
+    const headers = wait === null ? { etag } : { etag, ...waitApplied(waitMs) };
+    if (!isUnchanged(known, etag)) return { status: 200, body: { kind: 'text', text: body, contentType }, headers, read, wrote: null };
+    const waits = wait !== null && services.waits.restMs(deadlineMs) > 0;
+    return waits ? null : { status: 304, body: { kind: 'none' }, headers, read, wrote: null };
+  };
   try {
     for (let caller = call; ; caller = { ...call, principal: narrowedCaller(services, call) ?? call.principal }) {
       if (waitMs > 0 && (wait === null || isOutdated())) {
@@ -73,13 +68,9 @@ async function resolve({ api, call, params: { namespace }, query, request }: Rou
         const subjects = [namespace, ...sources].map((one) => ({ path: pathOf({ namespace: one, key: '' }), isPrefix: true }));
         wait = await pathWaits.begin(subjects, isOutdated);
       }
-      const read = await readDocument(services, caller, namespace, query);
-      const { body, contentType, etag } = read.data;
-      const headers = wait === null ? { etag } : { etag, 'preference-applied': `wait=${waitMs / 1000}` };
-      if (!isUnchanged(known, etag)) return { status: 200, body: { kind: 'text', text: body, contentType }, headers, read, wrote: null };
-      const restMs = services.waits.restMs(deadlineMs);
-      if (wait === null || restMs === 0) return { status: 304, body: { kind: 'none' }, headers, read, wrote: null };
-      if (!isOutdated()) await wait.next(restMs, ends.signal);
+      const response = await responseFor(caller);
+      if (response !== null) return response;
+      if (!isOutdated()) await wait?.next(services.waits.restMs(deadlineMs), ends.signal);
       services.waits.throwIfEnded(call.gone());
     }
   } finally {
@@ -94,6 +85,7 @@ export const resolvedRoute = route<ResolvedQuery>({
   path: '/api/v1/namespaces/:namespace/resolved',
   right: 'read',
   kind: 'read',
+  isLongPoll: true,
   summary: 'Get all values as one document',
   description:
     'With inherited values. Each layer is at one version, and has up to 64 MiB. With `If-None-Match` and `Prefer: wait=60` it is a long poll, which returns at the next change.',

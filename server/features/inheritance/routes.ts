@@ -4,40 +4,54 @@ import { type InheritedEntry, InheritedList } from '../../../lib/contract/schema
 import { Reach, ReachRequest } from '../../../lib/contract/schemas/inheritance.ts';
 import { InheritedQuery } from '../../../lib/contract/schemas/queries.ts';
 import { isMarked } from '../../../lib/contract/secrets.ts';
-import { readAnswer } from '../../http/response.ts';
+import { JSON_TYPE, readAnswer } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { readLayers } from '../../services/lists/layers.ts';
-import { readLayer } from '../../services/lists/read-layer.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { toEntry } from '../../services/rows.ts';
 import { throughLink, withLinks } from '../../services/rules/links.ts';
+import { type ResolvedDocument, documentOf } from '../entries/resolved-document.ts';
 import { rolloutRoute } from '../rollouts/runtime.ts';
 import { reachOf } from './reach.ts';
 import { resolvedRoute } from './resolved.ts';
+import { type SharedLayer, sharedReads } from './shared-reads.ts';
 
-async function listInherited(services: Services, call: Call, consumer: string, query: InheritedQuery): Promise<ReadResult<InheritedList>> {
+function itemsOf({ rules }: Services, layers: readonly ReadResult<SharedLayer>[], query: InheritedQuery): InheritedList['items'] {
+  const entries = layers.map(({ group, data }) => data.rows().map((row) => toEntry(group, row)));
+  const listed = inKeyOrder(query.layers ? entries.flat() : resolveLayers(entries).values());
+  // Views read with `from`. They mask nothing, and their entries have to equal those of streams.
+  return listed
+    .filter((entry) => entry.key.startsWith(query.prefix))
+    .map((entry): InheritedEntry =>
+      query.from === null ? { ...entry, secret: isMarked(rules.inForce(entry.namespace), entry.key) ?? undefined } : entry,
+    );
+}
+
+async function listInherited(
+  services: Services,
+  call: Call,
+  consumer: string,
+  query: InheritedQuery,
+): Promise<ReadResult<ResolvedDocument>> {
   const { from, key, values } = query;
   requireNamespace(call.principal, 'read', consumer);
   const filter = { prefix: key ?? query.prefix, values, exact: key !== null };
+  const shared = sharedReads(services);
   return withLinks(services, call, consumer, async (sources) => {
     if (from !== null) throughLink(services, call, consumer, from);
     const read = await readLayers(services, call, {
       consumer,
       namespaces: from === null ? [...sources, ...(query.layers ? [consumer] : [])] : [from],
       prefix: filter.prefix,
-      read: async (by, layer) => readLayer(services, by, layer, filter),
+      read: async (by, layer) => shared.layer(by, layer, filter),
     });
-    const entries = read.data.map(({ group, data }) => data.rows().map((row) => toEntry(group, row)));
-    const listed = inKeyOrder(query.layers ? entries.flat() : resolveLayers(entries).values());
-    // Views read with `from`. They mask nothing, and their entries have to equal those of streams.
-    const items = listed
-      .filter((entry) => entry.key.startsWith(query.prefix))
-      .map((entry): InheritedEntry =>
-        from === null ? { ...entry, secret: isMarked(services.rules.inForce(entry.namespace), entry.key) ?? undefined } : entry,
-      );
-    return { ...read, data: { items, nextCursor: null, sources: query.layers ? [...sources] : undefined } };
+    const rest = { nextCursor: null, sources: query.layers ? [...sources] : undefined };
+    const render = (): ResolvedDocument =>
+      documentOf(JSON.stringify({ items: itemsOf(services, read.data, query), ...rest } satisfies InheritedList), JSON_TYPE);
+    const layers = read.data.map(({ data }) => data);
+    return { ...read, data: shared.document(layers, ['inherited', query, rest], render) };
   });
 }
 
@@ -54,7 +68,10 @@ export const inheritanceRoutes = [
       'The current entries of the sources, in key order, whether or not the namespace overrides them. `namespace` is their origin.',
     query: InheritedQuery,
     answers: { 200: { description: 'All entries, in one page', schema: InheritedList } },
-    handle: async ({ api, call, params, query }) => readAnswer(await listInherited(api.services, call, params.namespace, query)),
+    handle: async ({ api, call, params, query }) => {
+      const read = await listInherited(api.services, call, params.namespace, query);
+      return { status: 200, body: { kind: 'text', text: read.data.body, contentType: JSON_TYPE }, headers: null, read, wrote: null };
+    },
   }),
   rolloutRoute<Record<string, never>, ReachRequest>({
     id: 'getReach',

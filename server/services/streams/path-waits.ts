@@ -36,6 +36,7 @@ export class PathWaits {
   /** Waits that some changes of the rules end, each with its test for that. */
   readonly #ruled = new Map<Alarm, () => boolean>();
   #count = 0;
+  #relayed = 0;
   #unlisten: (() => void) | null = null;
 
   constructor(dispatcher: Dispatcher, waitsMax: number) {
@@ -44,7 +45,21 @@ export class PathWaits {
   }
 
   get count(): number {
-    return this.#count;
+    return this.#count + this.#relayed;
+  }
+
+  /** Runs a long poll that another node's state decides, as one of the waits. @throws ServiceError `too-many-waiters` */
+  async counted<T>(poll: () => Promise<T>): Promise<T> {
+    this.#requireRoom();
+    this.#relayed += 1;
+    return poll().finally(() => (this.#relayed -= 1));
+  }
+
+  #requireRoom(): void {
+    if (this.count < this.#waitsMax) return;
+    throw new ServiceError('too-many-waiters', `${this.count} blocking queries and long polls are already waiting on this node`, {
+      retryAfterMs: 1_000,
+    });
   }
 
   /**
@@ -54,10 +69,7 @@ export class PathWaits {
    * @throws ServiceError `too-many-waiters`
    */
   async begin(subjects: readonly PathSubject[], isOutdated?: () => boolean): Promise<PathWait> {
-    if (this.#count >= this.#waitsMax)
-      throw new ServiceError('too-many-waiters', `${this.#count} blocking queries and long polls are already waiting on this node`, {
-        retryAfterMs: 1_000,
-      });
+    this.#requireRoom();
     const dispatcher = this.#dispatcher;
     const prefixes = subjects.map(({ path, isPrefix }) => (isPrefix ? path : path + END));
     const alarm = new Alarm();

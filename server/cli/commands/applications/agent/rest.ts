@@ -9,9 +9,9 @@ import { type ConsistencyRequest, ParameterFault } from '../../../../consistency
 import { type ResolvedDocument, resolvedDocument } from '../../../../features/entries/resolved-document.ts';
 import { VALUE_CONTENT_TYPE, representationOf } from '../../../../http/negotiation.ts';
 import { entityTag, isUnchanged } from '../../../../http/preconditions.ts';
-import { preferredWaitMs } from '../../../../http/prefer.ts';
+import { longPollMs } from '../../../../http/prefer.ts';
 import { parseQueryString } from '../../../../http/query-string.ts';
-import { checkParams, consistencyOf, header, queryOf, restrictedOf } from '../../../../http/request-context.ts';
+import { checkParams, consistencyOf, queryOf, restrictedOf } from '../../../../http/request-context.ts';
 import { JSON_TYPE } from '../../../../http/response.ts';
 import { ServiceError } from '../../../../services/errors.ts';
 import { type Asked, type Reply, markers } from './reply.ts';
@@ -184,7 +184,7 @@ export class Rest {
   async #resolved({ request, gone }: Asked, namespace: string, consistency: ConsistencyRequest, query: ResolvedQuery): Promise<Reply> {
     const served = this.#served;
     const known = request.headers['if-none-match'];
-    const waitMs = known === undefined ? 0 : preferredWaitMs(header(request, 'prefer'));
+    const waitMs = longPollMs(request);
     const deadlineMs = served.waits.nowMs() + waitMs;
     for (;;) {
       const before = served.snapshots;
