@@ -1,7 +1,11 @@
-/** Compares a resolved read of three layers with a list of as many entries, on one node: unchanged, and after each write. */
+/**
+ * Compares a resolved read of three layers with a list of as many entries, on one node: unchanged, and after each write.
+ * Then measures the memory for many readers of a large source.
+ */
 import { createClient } from '../lib/client/create-client.ts';
 import { RealCluster } from '../e2e/cluster/cluster.ts';
 import type { NodeProcess } from '../e2e/cluster/node-process.ts';
+import { measureLargeSource } from './parts/large-source.ts';
 
 const ROUNDS = 1000;
 
@@ -45,6 +49,7 @@ try {
       );
     }
   }
+  await measureLargeSource(cluster);
 } finally {
   await cluster.stop();
 }

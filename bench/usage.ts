@@ -23,8 +23,9 @@ export function cpuMsOf(...pids: readonly number[]): number {
   }, 0);
 }
 
-export function memoryMbOf(pid: number): number {
-  return Number(/^VmRSS:\s+(\d+) kB$/m.exec(procFile(pid, 'status'))?.[1]) / 1_024;
+/** @param field `VmHWM` for the peak since the process started */
+export function memoryMbOf(pid: number, field: 'VmRSS' | 'VmHWM' = 'VmRSS'): number {
+  return Number(new RegExp(`^${field}:\\s+(\\d+) kB$`, 'm').exec(procFile(pid, 'status'))?.[1]) / 1_024;
 }
 
 /** Waits until the processes have finished their background work. @param windows number of idle windows in a row */
