@@ -132,6 +132,30 @@ test('every route has a row', () => {
   expect(ids.toSorted()).toEqual([...ROUTES.keys()].toSorted());
 });
 
+test('a follower that has lost only the leader of default returns nothing new of another group to a revoked key', async () => {
+  const trial = await start(RAFT, 'follower');
+  const { cluster, leader } = trial.stage;
+  const setup = new Scene(trial.stage, 'near');
+  const key = (await setup.lead('POST', '/keys', { name: 'revoked', role: 'admin' })).json;
+  await cluster.getAt(setup.token, trial.node, 'near', 'k');
+  await cluster.lab(trial.node, { dropPeers: [leader.id] });
+  await setup.lead('DELETE', `/keys/${String(key['id'])}`);
+  const { version, token } = await new Scene(trial.stage, 'far').put('unseen');
+  await until('it has the value', async () => {
+    const row = (await cluster.status(trial.node)).groups.find(({ id }) => id === 'g')?.members.find(({ node }) => node === trial.node.id);
+    return (row?.appliedIndex ?? 0) >= Number.parseInt(version.replace(/^g=\d+:/, ''), 10);
+  });
+  const rows = Object.entries(READ_ROWS).filter(([id, { needs }]) => needs !== 'user' && !id.startsWith('consul '));
+  await trial.each(Object.fromEntries(rows), async (id, scene, row) => {
+    const call = { shows: scene.mark, ...(await row.prepare(scene)) };
+    const isOld = ({ status, text }: Response): boolean => status >= 400 || !(text.includes(call.shows) || text.includes('g='));
+    const headers = { ...bearer(key['secret']), ...BRIEFLY, 'x-confman-consistency': 'eventual', 'x-confman-min-version': token };
+    await trial.check(id, 'revoked', ROUTES.get(id)?.kind === 'stream' ? { ...call, shows: '' } : call, headers, isOld);
+    return call;
+  });
+  expect(trial.findings).toEqual([]);
+});
+
 for (const [log, role] of [
   [RAFT, 'follower'],
   [RAFT, 'read replica'],
