@@ -7,9 +7,8 @@ import type { Call, WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { deleteEntry } from '../entries/delete-entry.ts';
 import { putEntry } from '../entries/put-entry.ts';
-import { writeEntries } from '../entries/write-entries.ts';
+import { writeBody, writeEntries } from '../entries/write-entries.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { keepRequiredKeys } from '../schemas/required-keys.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
 import { inMode } from './blocking-read.ts';
 import { type PathEntry, readPaths } from './read-paths.ts';
@@ -116,21 +115,19 @@ export async function deleteTree(services: Services, call: WriteCall, prefix: st
     const { data } = await readPaths(services, inMode(call, 'linearizable'), [{ kind: 'entries', prefix, values: false }]);
     const entries = data[0]?.entries ?? [];
     if (entries.length === 0) return { done: true, wrote };
-    // A required key must stop the deletion before its first batch.
-    for (const { namespace, key } of entries) {
-      requireNamespace(call.principal, 'write', namespace);
-      keepRequiredKeys(services, namespace, [{ op: 'delete', key }]);
-    }
-    for (const batch of batchesOf(entries)) {
-      const [{ namespace }] = batch;
+    // A source goes first, or its consumers would briefly resolve the values that they override.
+    const isSource = ({ namespace }: PathEntry): number => Number(services.rules.consumers(namespace).length > 0);
+    const batches = batchesOf(entries.toSorted((a, b) => isSource(b) - isSource(a))).map((batch) => ({
+      namespace: batch[0].namespace,
+      operations: batch.map(({ key }) => ({ op: 'delete', key }) as const),
+    }));
+    for (const { namespace } of batches) requireNamespace(call.principal, 'write', namespace);
+    // Whatever would refuse a later batch has to do so before the first.
+    for (const { namespace, operations } of batches.slice(1))
+      await services.checkWrite(services, call, { namespace, body: writeBody(services, namespace, operations, ''), attempt: 1 });
+    for (const { namespace, operations } of batches) {
       const written = await conditionally(async () =>
-        writeEntries(
-          services,
-          call,
-          namespace,
-          batch.map(({ key }) => ({ op: 'delete', key })),
-          { message: '', pointerTo: () => '' },
-        ),
+        writeEntries(services, call, namespace, operations, { message: '', pointerTo: () => '' }),
       );
       wrote = written.wrote ?? wrote;
     }

@@ -15,22 +15,11 @@ const NAMED_MAX = 10;
 
 type Operations = readonly { readonly op: string; readonly key: string }[];
 
-/** @throws ServiceError `required-key` if an operation deletes one. @param remains whether a source has the key */
-export function keepRequiredKeys(
-  { rules }: Pick<Services, 'rules'>,
-  namespace: string,
-  operations: Operations,
-  remains: (key: string) => boolean = () => false,
-): void {
-  for (const [at, { op, key }] of operations.entries()) {
-    const path = op === 'delete' ? requiredBy(namespace, rules.policyOf, key) : null;
-    if (path !== null && !remains(key)) throw new ServiceError('required-key', requiredText(path, namespace, key), { operation: at });
-  }
-}
-
 /**
- * Like `keepRequiredKeys`, across links: an inherited key may lose its own entry. A source keeps what a consumer requires even while that
- * overrides it, because the two deletions could otherwise pass at the same time.
+ * An inherited key may lose its own entry. A source keeps what a consumer requires even while that overrides it, because the two deletions
+ * could otherwise pass at the same time.
+ *
+ * @throws ServiceError `required-key` if an operation deletes one
  */
 export async function keepResolvedKeys(services: Services, call: Call, namespace: string, operations: Operations): Promise<void> {
   const { rules } = services;
@@ -38,7 +27,11 @@ export async function keepResolvedKeys(services: Services, call: Call, namespace
     op === 'delete' && requiredBy(one, rules.policyOf, key) !== null;
   const required = rules.sources(namespace).length === 0 ? [] : operations.filter((operation) => isRequiredIn(namespace, operation));
   const outcome = required.length === 0 ? null : await resolveWrite(services, call, namespace, { namespace, operations: required });
-  keepRequiredKeys(services, namespace, operations, (key) => outcome !== null && outcome.at(key).after !== null);
+  for (const [at, { op, key }] of operations.entries()) {
+    const path = op === 'delete' ? requiredBy(namespace, rules.policyOf, key) : null;
+    if (path !== null && (outcome?.at(key).after ?? null) === null)
+      throw new ServiceError('required-key', requiredText(path, namespace, key), { operation: at });
+  }
   for (const consumer of rules.consumers(namespace)) {
     const at = operations.findIndex((operation) => isRequiredIn(consumer, operation));
     if (at < 0) continue;
