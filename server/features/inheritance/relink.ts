@@ -15,6 +15,7 @@ import { type Layer, readLayer } from '../../services/lists/read-layer.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { previewChanges } from '../../services/rules/preview-changes.ts';
+import { putNamespace } from '../entries/put-namespace.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
 import { schemaErrors } from '../schemas/match.ts';
 import { type LinkEdit, policiesAfter } from './link-rules.ts';
@@ -24,7 +25,7 @@ const NAMED_MAX = 10;
 /** As many entries as a batch has, so that the same time limit fits. */
 const VALIDATED_MAX = 128;
 
-type Edit = LinkEdit & { readonly before: PolicyContent };
+export type Edit = LinkEdit & { readonly before: PolicyContent };
 
 export interface Relinked {
   readonly links?: LinkChange;
@@ -34,7 +35,7 @@ export interface Relinked {
 }
 
 /** Describes the first value of a source that the consumer's schemas would not accept; null if there is none. */
-async function mismatchOf(services: Services, edit: LinkEdit, { namespace, rows }: Layer): Promise<string | null> {
+export async function mismatchOf(services: Services, edit: LinkEdit, { namespace, rows }: Layer): Promise<string | null> {
   const policyOf = policiesAfter(services, edit);
   const restrictions = [{ path: edit.path, patterns: edit.after.restricted ?? [] }];
   const entries = rows().flatMap(({ key, type, value }) =>
@@ -72,20 +73,37 @@ async function clientWarnings({ instances }: RolloutServices, call: Call, namesp
   return [`these connected clients read own entries only, and do not see inherited values: ${joinTruncated(ownOnly, LISTED_MAX)}`];
 }
 
+/** Whether an edit changes links, or the schemas that inherited values have to match. */
+export function needsValidation({ before, after }: Edit): boolean {
+  const [was = [], is = []] = [before.inherits, after.inherits];
+  return was.join() !== is.join() || (is.length > 0 && JSON.stringify(before.schemas) !== JSON.stringify(after.schemas));
+}
+
+export async function readEnd(services: Services, caller: Call, { path, after }: LinkEdit, namespace: string): Promise<Layer> {
+  const call = withRestricted({ ...linearizable(caller), via: [path, ...(after.inherits ?? [])] }, 'omit');
+  return (await readLayer(services, call, namespace, { prefix: '', values: true })).data;
+}
+
+export function mayCreate({ settings }: Services, { principal }: Call, namespace: string): boolean {
+  return !settings.strictNamespaces && mayIn(principal.grants, 'admin', namespace);
+}
+
+export async function createEnd(services: Services, call: WriteCall, namespace: string): Promise<void> {
+  await putNamespace(services, { ...call, write: { ...call.write, idempotencyKey: null } }, { namespace, body: {} });
+}
+
 /** @throws ServiceError `link-conflict`, `schema-mismatch`, `required-key` */
 export async function relink(services: RolloutServices, caller: Call, edit: Edit): Promise<Relinked> {
   const { path, before, after } = edit;
   const [was = [], is = []] = [before.inherits, after.inherits];
-  const hasOtherSchemas = JSON.stringify(before.schemas) !== JSON.stringify(after.schemas);
-  if (was.join() === is.join() && (is.length === 0 || !hasOtherSchemas)) return { warnings: [] };
-  const layers = new Map<string, Layer>();
-  for (const namespace of new Set([path, ...was, ...is])) {
-    const call = withRestricted({ ...linearizable(caller), via: [path, ...is] }, 'omit');
-    layers.set(namespace, (await readLayer(services, call, namespace, { prefix: '', values: true })).data);
-  }
+  if (!needsValidation(edit)) return { warnings: [] };
   const added = is.filter((source) => !was.includes(source));
+  // This may take seconds, in which the values could change.
+  const clients = added.length === 0 ? [] : await clientWarnings(services, caller, path);
+  const layers = new Map<string, Layer>();
+  for (const namespace of new Set([path, ...was, ...is])) layers.set(namespace, await readEnd(services, caller, edit, namespace));
   const absent = added.length === 0 ? [] : [path, ...added].filter((namespace) => layers.get(namespace)?.exists !== true);
-  const refused = absent.find((namespace) => services.settings.strictNamespaces || !mayIn(caller.principal.grants, 'admin', namespace));
+  const refused = absent.find((namespace) => !mayCreate(services, caller, namespace));
   if (refused !== undefined) throw new ServiceError('link-conflict', `there is no namespace ${refused}: create it first`);
   const warnings = absent.map(
     (namespace) => `linking creates the empty namespace ${namespace}${namespace === path ? '; namespaces below it inherit nothing' : ''}`,
@@ -106,7 +124,6 @@ export async function relink(services: RolloutServices, caller: Call, edit: Edit
   const changes = resolveIn(path, { sources: was, entries }, [{ op: 'link', namespace: path, sources: is }])
     .changes()
     .filter(({ effect }) => effect !== 'same');
-  const clients = added.length === 0 ? [] : await clientWarnings(services, caller, path);
   const shown = { consumer: path, policyOf: policiesAfter(services, edit), entries, changes: changes.slice(0, LISTED_MAX) };
   const links = { ...linkChangeOf(services, edit, changes), changes: previewChanges(services, caller, shown) };
   return { links, warnings: [...warnings, ...clients], absent };

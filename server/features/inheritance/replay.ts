@@ -2,6 +2,7 @@
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { groupsOfNamespace } from '../../services/lists/needed-groups.ts';
+import { afterRelink } from '../../services/rules/links.ts';
 import { ChangeFeed } from '../../services/streams/change-feed.ts';
 import type { StartPosition } from '../../services/streams/moved-changes.ts';
 
@@ -11,9 +12,19 @@ const CHANGES_MAX = 200;
 export async function isCurrentSince(
   services: Services,
   call: Call,
-  source: string,
+  { consumer, source }: { readonly consumer: string; readonly source: string },
   start: ReadonlyMap<string, StartPosition>,
 ): Promise<boolean> {
+  const { engine, reads, remote, rules } = services;
+  // A replica that is behind would later send changes from before the link.
+  const {
+    group,
+    applied,
+    guard = 0,
+  } = await afterRelink(services, call, { consumer, layer: source }, async (by) =>
+    reads.read(source, { type: 'namespace', namespace: source }, by),
+  );
+  if (remote.isHere(group) && engine.view(group).stale && guard < rules.relinkedEpoch(consumer)) return false;
   const feed = new ChangeFeed(services, call, start, groupsOfNamespace(services.map, source, false));
   const filter = { namespacePrefix: source, subtree: false, keyPrefix: '', values: false, scope: null };
   const round = { query: { ...filter, rowsMax: CHANGES_MAX, bytesMax: 256 * 1024 }, target: () => Infinity };
@@ -27,5 +38,5 @@ export async function isCurrentSince(
       }
     }
   } while (feed.behind);
-  return feed.begin();
+  return (await feed.begin()) && feed.position.indexIn(group) >= applied.index;
 }

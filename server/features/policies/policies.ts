@@ -27,7 +27,6 @@ import { ServiceError } from '../../services/errors.ts';
 import { requireCluster, requireNamespace, requireRight } from '../../services/guards.ts';
 import { lintSchemas } from '../schemas/policy-schemas.ts';
 import { changeDocument, readDocument, requireDocuments } from '../../services/rules/documents.ts';
-import { putNamespace } from '../entries/put-namespace.ts';
 import { effectOf } from './effect.ts';
 import { needsServices } from '../rollouts/policy.ts';
 import { type PolicyEdit, weakened } from './weakened.ts';
@@ -35,7 +34,8 @@ import { cancelAutoPublish, releasedRequests } from './cancel-auto-publish.ts';
 import { requiredInForce } from '../../../lib/contract/required.ts';
 import { type Delegations, checkDelegations } from '../inheritance/delegation.ts';
 import { requireSoundLinks } from '../inheritance/link-rules.ts';
-import { type Relinked, relink, requireConsent } from '../inheritance/relink.ts';
+import { recheckLinks } from '../inheritance/recheck.ts';
+import { type Relinked, createEnd, relink, requireConsent } from '../inheritance/relink.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
 import { requireMayChange } from '../restricted/policy.ts';
 
@@ -204,8 +204,7 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
     delegations = checkDelegations(services, call, edit);
     relinked = await relink(services, call, edit);
     requireConsent(call, path, relinked, input.emergency);
-    for (const namespace of relinked.absent ?? [])
-      await putNamespace(services, { ...call, write: { ...call.write, idempotencyKey: null } }, { namespace, body: {} });
+    for (const namespace of relinked.absent ?? []) await createEnd(services, call, namespace);
     const released = await releasedRequests(services, call, edit);
     await cancelAutoPublish(services, call, path, released);
     stopped.push(...released);
@@ -218,10 +217,11 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
   });
   const { revision, pending } = written.data;
   const version = formatVersion(CLUSTER_GROUP, written.position);
+  const overtaken = await recheckLinks(services, call, edit);
   // A replica that is behind would report too few matches as all. A group that has not confirmed the change may have no leader to ask.
   const effect = await effectOf(services, pending.length === 0 ? linearizable(call) : call, edit, delegations, stopped, false);
   const data = { path, revision, dryRun: false, pending: [...pending], version, approvers, links: relinked.links, ...effect };
-  return { ...written, data: { ...data, warnings: [...warnings, ...relinked.warnings, ...effect.warnings] } };
+  return { ...written, data: { ...data, warnings: [...warnings, ...new Set([...relinked.warnings, ...overtaken]), ...effect.warnings] } };
 }
 
 export async function dryRunPolicy(services: RolloutServices, call: WriteCall, input: PutPolicyInput): Promise<ReadResult<PolicyChange>> {

@@ -78,6 +78,18 @@ function requireKeys({ engine }: Services): void {
   if (missing !== undefined) throw keyMissing(missing);
 }
 
+/** The consumer whose links a stream relies on. */
+interface FollowedLinks {
+  readonly consumer: string;
+  readonly isOutdated: () => boolean;
+}
+
+function ownLinks({ rules }: Services, { namespace, via, inherits }: WatchInput): FollowedLinks | undefined {
+  const consumer = via ?? namespace;
+  if (inherits === undefined || consumer === null) return undefined;
+  return { consumer, isOutdated: () => formatSources(rules.sources(consumer)) !== inherits };
+}
+
 /** Starts a watch. All errors of the request are thrown before the first event. */
 export async function startWatch(
   services: RolloutServices,
@@ -91,14 +103,19 @@ export async function startWatch(
   const groups = groupsOfNamespace(services.map, namespace, input.subtree);
   const { positions, ...facts } = await streamStart(services, call, sinceToken(input.since), groups);
   if (input.values) requireKeys(services);
-  if (namespace === null || via === null) return { ...facts, data: (sink) => watch(services, readers, call, input, positions, sink) };
+  if (namespace === null || via === null) {
+    const own = { ...input, links: ownLinks(services, input) };
+    return { ...facts, data: (sink) => watch(services, readers, call, own, positions, sink) };
+  }
   services.rules.hasReached(services.engine.read(DEFAULT_GROUP, { type: 'guard' }).data);
   const linked = throughLink(services, call, via, namespace);
-  const inherits = formatSources(services.rules.sources(via));
-  const instance = input.instance && inheritingInstance(input.instance, via);
-  const mayReplay = mayIn(call.principal.grants, 'read', namespace) || (await isCurrentSince(services, call, namespace, positions));
-  // No list of sources is empty text, so such a stream is outdated from its start.
-  const layer = { ...input, instance, inherits: mayReplay ? inherits : '' };
+  const relinked = services.rules.relinkedEpoch(via);
+  const mayReplay =
+    mayIn(call.principal.grants, 'read', namespace) ||
+    (await isCurrentSince(services, call, { consumer: via, source: namespace }, positions));
+  // The same sources are not enough: the link may have been removed in between.
+  const isOutdated = (): boolean => !mayReplay || services.rules.relinkedEpoch(via) !== relinked;
+  const layer = { ...input, instance: input.instance && inheritingInstance(input.instance, via), links: { consumer: via, isOutdated } };
   return { ...facts, data: (sink) => watch(services, readers, linked, layer, positions, sink) };
 }
 
@@ -107,13 +124,12 @@ async function watch(
   services: RolloutServices,
   readers: Readers,
   call: Call,
-  input: WatchInput,
+  input: WatchInput & { readonly links: FollowedLinks | undefined },
   start: ReadonlyMap<string, StartPosition>,
   sink: EventSink,
 ): Promise<void> {
-  const { namespace, instance, inherits } = input;
-  const consumer = inherits === undefined ? undefined : (input.via ?? namespace ?? undefined);
-  const isOutdated = consumer === undefined ? undefined : () => formatSources(services.rules.sources(consumer)) !== inherits;
+  const { namespace, instance, links } = input;
+  const { consumer, isOutdated } = links ?? {};
   const filter = { namespacePrefix: namespace, subtree: input.subtree, keyPrefix: input.prefix, values: input.values };
   const reader = readers.follow(input.reader, input, consumer);
   const groups = groupsOfNamespace(services.map, namespace, input.subtree);

@@ -65,6 +65,7 @@ export class Rules {
   readonly #engine: Pick<Engine, 'read' | 'view' | 'waitApplied'>;
   readonly #tickMs: () => number;
   #policies: ReadonlyMap<string, PolicyContent> = new Map();
+  #revisions: ReadonlyMap<string, number> = new Map();
   #folders: ReadonlyMap<string, readonly string[]> = new Map();
   #restrictions: readonly Restriction[] = [];
   #links: readonly Link[] = [];
@@ -92,14 +93,18 @@ export class Rules {
     this.#readCommon = commonIndex;
     if (data === this.#epoch) return data;
     const { epoch, rows } = this.#engine.read(GROUP, { type: 'documents', kind: 'policy' }).data;
-    const before = { policies: this.#policies, links: this.#links };
+    const before = { policies: this.#policies, links: this.#links, revisions: this.#revisions };
+    this.#revisions = new Map(rows.map(({ name, revision }) => [name, revision]));
     this.#policies = new Map(rows.map(({ name, content }) => [name, JSON.parse(content ?? '{}') as PolicyContent]));
     this.#folders = foldersOf(this.#policies);
     this.#links = [...this.#policies].flatMap(([consumer, { inherits = [] }]) => inherits.map((source) => ({ consumer, source })));
     this.#consumers = consumersOf(this.#links);
-    for (const { consumer } of [...before.links, ...this.#links])
-      if (before.policies.get(consumer)?.inherits?.join() !== this.#policies.get(consumer)?.inherits?.join())
+    for (const { consumer } of [...before.links, ...this.#links]) {
+      // A revision that this node has skipped may have had other links.
+      const hasSkipped = (this.#revisions.get(consumer) ?? 0) > (before.revisions.get(consumer) ?? 0) + 1;
+      if (hasSkipped || before.policies.get(consumer)?.inherits?.join() !== this.#policies.get(consumer)?.inherits?.join())
         this.#relinked.set(consumer, epoch);
+    }
     const restrictions = [...this.#policies].flatMap(([path, { restricted: patterns = [] }]) =>
       patterns.length === 0 ? [] : [{ path, patterns }],
     );
