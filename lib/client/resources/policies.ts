@@ -19,6 +19,8 @@ export interface PolicyWriteOptions extends ConditionalWriteOptions {
   readonly confirm?: boolean | string | undefined;
   /** Reason for a change of `inherits` that alters values without review. */
   readonly emergency?: string | undefined;
+  /** Removes the links of consumers with which the namespace is no longer shared. */
+  readonly unlink?: boolean | undefined;
 }
 
 /** The empty path stands for the whole cluster. */
@@ -63,12 +65,12 @@ export class Policies {
   async put(
     path: string,
     body: PutPolicyRequest,
-    { dryRun, confirm, emergency, ...options }: PolicyWriteOptions = {},
+    { dryRun, confirm, emergency, unlink, ...options }: PolicyWriteOptions = {},
   ): Promise<Answer<PolicyChange>> {
     return this.#exchange.call({
       kind: 'write',
       method: 'PUT',
-      path: policyPath(path) + query({ dryRun, confirm, emergency }),
+      path: policyPath(path) + query({ dryRun, confirm, emergency, unlink }),
       body,
       options,
       repeatable: 'always',
@@ -76,11 +78,11 @@ export class Policies {
   }
 
   /** Deletes the policy of a path. Its history is kept. */
-  async delete(path: string, { dryRun, confirm, emergency, ...options }: PolicyWriteOptions = {}): Promise<Answer<PolicyChange>> {
+  async delete(path: string, { dryRun, confirm, emergency, unlink, ...options }: PolicyWriteOptions = {}): Promise<Answer<PolicyChange>> {
     return this.#exchange.call({
       kind: 'write',
       method: 'DELETE',
-      path: policyPath(path) + query({ dryRun, confirm, emergency }),
+      path: policyPath(path) + query({ dryRun, confirm, emergency, unlink }),
       options,
       repeatable: 'always',
     });

@@ -199,6 +199,16 @@ const LinkChange = z.object({
 });
 export type LinkChange = z.infer<typeof LinkChange>;
 
+const Unlinked = z
+  .object({
+    count: z.int().meta({ description: 'Consumers whose link is removed' }),
+    consumers: z.array(z.string()).meta({ description: 'Those of them that the caller may read' }),
+    altered: z.array(z.string()).meta({ description: 'Keys of the source that any of them has used, at most 100' }),
+    emergency: z.boolean().meta({ description: 'Whether the change needs `emergency`' }),
+  })
+  .meta({ id: 'Unlinked' });
+export type Unlinked = z.infer<typeof Unlinked>;
+
 export const PolicyChange = z
   .object({
     path: z.string(),
@@ -220,6 +230,7 @@ export const PolicyChange = z
       .optional()
       .meta({ description: 'What the patterns of the changed fields match; all patterns if nothing changes' }),
     links: LinkChange.optional().meta({ description: 'Present if `inherits` changes' }),
+    unlinked: Unlinked.optional().meta({ description: 'Present if `unlink` removes links. `weaker` says it in words' }),
     mismatches: SchemaImpact.optional().meta({ description: 'With `dryRun` or changed schemas: stored entries that they do not accept' }),
   })
   .meta({ id: 'PolicyChange' });

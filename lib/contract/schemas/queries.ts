@@ -150,6 +150,7 @@ export const PolicyQuery = DryRunQuery.extend({
   emergency: orNull(
     z.string().trim().min(1).max(200).meta({ description: 'Reason for a change of `inherits` that alters values without review' }),
   ),
+  unlink: flag(false, '`true` removes the links of consumers with which the namespace is no longer shared'),
 });
 export type PolicyQuery = z.infer<typeof PolicyQuery>;
 

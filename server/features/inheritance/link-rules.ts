@@ -88,22 +88,30 @@ export function linkedFolders({ rules }: Rules, { path, after }: LinkEdit): read
   ];
   const own = (after.inherits ?? []).map((source) => ({ consumer: path, source }));
   return [...rules.links().filter(({ consumer }) => consumer !== path), ...own]
+    .filter(({ consumer, source }) => source !== path || covers(after.sharedWith ?? [], consumer))
     .filter(({ consumer, source }) => keyPrefixBelow(path, consumer) !== null || keyPrefixBelow(path, source) !== null)
     .flatMap((link) => [...new Set(['', ...foldersOf(link.consumer), ...foldersOf(link.source)])].map((folder) => ({ ...link, folder })));
 }
 
-/** @throws ServiceError `link-conflict` */
-export function requireSoundLinks(services: Rules, call: Call, edit: LinkEdit): void {
-  const { rules } = services;
+/** The consumers with which an edit no longer shares their source. */
+export function unsharedConsumers({ rules }: Rules, { path, after }: LinkEdit): readonly string[] {
+  return rules.consumers(path).filter((consumer) => !covers(after.sharedWith ?? [], consumer));
+}
+
+/** @param unlinks whether the links of those consumers are removed first. @throws ServiceError `link-conflict` */
+export function requireSoundLinks(services: Rules, call: Call, edit: LinkEdit, unlinks: boolean): void {
   const { path, after } = edit;
   const { inherits = [], sharedWith = [] } = after;
   if (path === '' && inherits.length + sharedWith.length > 0)
     throw new ServiceError('link-conflict', 'inherits and sharedWith apply to one namespace: set them in its policy');
   const [fault] = inherits.flatMap((source) => linkFault(services, path, source) ?? []);
   if (fault !== undefined) throw new ServiceError('link-conflict', fault);
-  const dropped = rules.consumers(path).filter((consumer) => !covers(sharedWith, consumer));
+  const dropped = unlinks ? [] : unsharedConsumers(services, edit);
   if (dropped.length > 0)
-    throw new ServiceError('link-conflict', `${path} has to stay shared with ${named(call, dropped)}: remove it from their inherits first`);
+    throw new ServiceError(
+      'link-conflict',
+      `${path} has to stay shared with ${named(call, dropped)}: remove it from their inherits first, or take the values away from them with --unlink (?unlink=true)`,
+    );
   const policyOf = policiesAfter(services, edit);
   for (const { consumer, source, folder } of linkedFolders(services, edit)) {
     const offered = demands(source, policyOf, [folder]);

@@ -52,19 +52,27 @@ export async function mismatchOf(services: Services, edit: LinkEdit, { namespace
   return null;
 }
 
-/** Whether changes of the keys need a change request, before or after the edit. @throws ServiceError if no emergency is allowed */
-function isEmergency(services: Services, edit: LinkEdit, keys: readonly string[]): boolean {
-  const { path } = edit;
+/** Whether changing keys without a request is an emergency change, by the policies before or after the edit. */
+export function emergencyFor(services: Services, edit: LinkEdit, namespace: string, keys: readonly string[]): 'no' | 'needed' | 'banned' {
   const states = keys.length === 0 ? [] : [services.rules.policyOf, policiesAfter(services, edit)];
   const guarded = states.filter(
-    (policyOf) => reviewInForce(path, policyOf, keys).review.length > 0 || rolloutInForce(path, policyOf, keys).requiredBy !== null,
+    (policyOf) =>
+      reviewInForce(namespace, policyOf, keys).review.length > 0 || rolloutInForce(namespace, policyOf, keys).requiredBy !== null,
   );
-  if (guarded.some((policyOf) => !reviewInForce(path, policyOf, keys).emergency))
+  if (guarded.length === 0) return 'no';
+  return guarded.every((policyOf) => reviewInForce(namespace, policyOf, keys).emergency) ? 'needed' : 'banned';
+}
+
+/** @throws ServiceError if no emergency is allowed */
+function isEmergency(services: Services, edit: LinkEdit, keys: readonly string[]): boolean {
+  const { path } = edit;
+  const emergency = emergencyFor(services, edit, path, keys);
+  if (emergency === 'banned')
     throw new ServiceError(
       'link-conflict',
       `this alters ${joinTruncated(keys, NAMED_MAX)} without review, and ${path} allows no emergency changes: first give it own entries with the values that it is to have, by a change request`,
     );
-  return guarded.length > 0;
+  return emergency === 'needed';
 }
 
 async function clientWarnings({ instances }: RolloutServices, call: Call, namespace: string): Promise<readonly string[]> {

@@ -36,6 +36,7 @@ import { type Delegations, checkDelegations } from '../inheritance/delegation.ts
 import { requireSoundLinks } from '../inheritance/link-rules.ts';
 import { recheckLinks } from '../inheritance/recheck.ts';
 import { type Relinked, createEnd, relink, requireConsent } from '../inheritance/relink.ts';
+import { type Cut, cutLinks, describeCuts, planCuts } from '../inheritance/unshare.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
 import { requireMayChange } from '../restricted/policy.ts';
 
@@ -166,6 +167,8 @@ export interface PutPolicyInput {
   readonly confirmed: boolean;
   /** Reason for a change of links that alters values without review. */
   readonly emergency: string | null;
+  /** Whether to remove the links of consumers with which the namespace is no longer shared. */
+  readonly unlink: boolean;
 }
 
 function judge(services: Services, call: Call, shortage: string | null, input: PutPolicyInput, current: DocumentRow | null): PolicyEdit {
@@ -175,7 +178,7 @@ function judge(services: Services, call: Call, shortage: string | null, input: P
   if (body === null) {
     if (current === null) throw new ServiceError('document-not-found', `${path === '' ? 'the cluster' : path} has no policy`);
     requireMayChange(services, call, path, before, {});
-    requireSoundLinks(services, call, { path, after: {} });
+    requireSoundLinks(services, call, { path, after: {} }, input.unlink);
     return { path, before, after: {} };
   }
   const { message: _message, ...content } = body;
@@ -186,7 +189,7 @@ function judge(services: Services, call: Call, shortage: string | null, input: P
   if (shortage !== null && !input.confirmed && was !== is)
     throw new ServiceError('confirmation-needed', `${shortage}: add users, or save it anyway with ?confirm=true`);
   requireMayChange(services, call, path, before, content);
-  requireSoundLinks(services, call, { path, after: content });
+  requireSoundLinks(services, call, { path, after: content }, input.unlink);
   return { path, before, after: content };
 }
 
@@ -199,11 +202,18 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
   let relinked: Relinked = { warnings: [] };
   let delegations: Delegations = { weaker: [], warnings: [] };
   const stopped: RequestRow[] = [];
+  const cuts: Cut[] = [];
   const written = await changeDocument(services, call, { kind: KIND, name: path }, async (current) => {
     edit = judge(services, call, shortage, input, current);
     delegations = checkDelegations(services, call, edit);
     relinked = await relink(services, call, edit);
     requireConsent(call, path, relinked, input.emergency);
+    const due = await planCuts(services, call, edit);
+    if (due.length > 0) {
+      await cutLinks(services, call, path, due, input.emergency);
+      cuts.push(...due);
+      return null;
+    }
     for (const namespace of relinked.absent ?? []) await createEnd(services, call, namespace);
     const released = await releasedRequests(services, call, edit);
     await cancelAutoPublish(services, call, path, released);
@@ -220,8 +230,16 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
   const overtaken = await recheckLinks(services, call, edit);
   // A replica that is behind would report too few matches as all. A group that has not confirmed the change may have no leader to ask.
   const effect = await effectOf(services, pending.length === 0 ? linearizable(call) : call, edit, delegations, stopped, false);
-  const data = { path, revision, dryRun: false, pending: [...pending], version, approvers, links: relinked.links, ...effect };
-  return { ...written, data: { ...data, warnings: [...warnings, ...new Set([...relinked.warnings, ...overtaken]), ...effect.warnings] } };
+  const { unlinked, weaker } = describeCuts(call, path, cuts);
+  const data = { path, revision, dryRun: false, pending: [...pending], version, approvers, links: relinked.links, unlinked, ...effect };
+  return {
+    ...written,
+    data: {
+      ...data,
+      weaker: [...effect.weaker, ...weaker],
+      warnings: [...warnings, ...new Set([...relinked.warnings, ...overtaken]), ...effect.warnings],
+    },
+  };
 }
 
 export async function dryRunPolicy(services: RolloutServices, call: WriteCall, input: PutPolicyInput): Promise<ReadResult<PolicyChange>> {
@@ -234,7 +252,21 @@ export async function dryRunPolicy(services: RolloutServices, call: WriteCall, i
   const edit = judge(services, call, null, input, document?.content === null ? null : document);
   const delegations = checkDelegations(services, call, edit);
   const { links, warnings: linkWarnings } = await relink(services, call, edit);
+  const { unlinked, weaker } = describeCuts(call, path, await planCuts(services, call, edit));
   const effect = await effectOf(services, call, edit, delegations, await releasedRequests(services, call, edit), true);
-  const data = { path, revision: (document?.revision ?? 0) + 1, dryRun: true, pending: [], version: null, approvers, links, ...effect };
-  return { ...read, data: { ...data, warnings: [...warnings, ...linkWarnings, ...effect.warnings] } };
+  const data = {
+    path,
+    revision: (document?.revision ?? 0) + 1,
+    dryRun: true,
+    pending: [],
+    version: null,
+    approvers,
+    links,
+    unlinked,
+    ...effect,
+  };
+  return {
+    ...read,
+    data: { ...data, weaker: [...effect.weaker, ...weaker], warnings: [...warnings, ...linkWarnings, ...effect.warnings] },
+  };
 }

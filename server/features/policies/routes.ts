@@ -29,6 +29,7 @@ async function change(
     expected: expectedRevision(request),
     confirmed: query.confirm === 'true' || query.confirm === path,
     emergency: query.emergency,
+    unlink: query.unlink,
   };
   if (query.dryRun) return readAnswer(await dryRunPolicy(api.services, write(), input));
   const result = await putPolicy(api.services, write(), input);

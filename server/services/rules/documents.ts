@@ -85,22 +85,28 @@ export async function propagateEpoch(
 /**
  * Changes a document, and returns when every group enforces the new epoch.
  *
- * @param judge gets the current document, or null if there is none, and throws if the change is not allowed
+ * @param judge gets the current document, or null if there is none, and throws if the change is not allowed. It returns null
+ * after changing other documents, and is then called again
  */
 export async function changeDocument(
   services: Services,
   call: WriteCall,
   { kind, name }: { readonly kind: DocumentKind; readonly name: string },
-  judge: (current: DocumentRow | null) => DocumentChange | Promise<DocumentChange>,
+  judge: (current: DocumentRow | null) => DocumentChange | Promise<DocumentChange | null>,
 ): Promise<WriteResult<DocumentChanged>> {
   await requireDocuments(services, call);
-  const deadlineMs = writeDeadline(services, call);
+  let deadlineMs = writeDeadline(services, call);
   const latest = linearizable(call);
   for (let attempt = 1; ; attempt += 1) {
     const { epoch, document } = (await readDocument(services, latest, kind, name)).data;
     // The document may come from the leader.
     if (!services.rules.hasReached(epoch)) await services.rules.reach(epoch, { deadlineMs, gone: call.gone() });
     const change = await judge(document?.content === null ? null : document);
+    if (change === null) {
+      if (attempt >= ATTEMPTS_MAX) throw new ServiceError('rules-changed', 'the rules keep changing: retry', { retryAfterMs: 100 });
+      deadlineMs = writeDeadline(services, call);
+      continue;
+    }
     const body = { type: 'put-document', kind, name, expectedEpoch: epoch, ...change } as const;
     const written = await writeCommand(services, call, { namespace: null, body, frees: false }, deadlineMs);
     const { data } = written;

@@ -104,3 +104,12 @@ test('a policy file that drops a link needs a confirmation, and names the keys t
   expect((await cli.confman(`${line} --yes`)).stderr).toContain('--confirm app/prod');
   await ok(`${line} --yes --confirm app/prod`);
 });
+
+test.each(['policy set shared/prod sharedWith=', 'policy rm shared/prod --yes'])(
+  '"%s" takes values away only with --unlink',
+  async (line) => {
+    expect((await cli.confman(line)).stderr).toContain('--unlink');
+    expect(await ok(`${line} --unlink`)).toContain('QUEUE, RETRIES of shared/prod is taken away from app/prod');
+    expect(await ok('ls app/prod')).not.toContain('QUEUE');
+  },
+);

@@ -2,6 +2,7 @@ import { confirmOption, dryRunOption, messageOption, yesOption } from '../../sha
 import type { Declaration } from '../../declaration.ts';
 
 const emergencyOption = ['--emergency <reason>', 'change inherits although that alters values without review'] as const;
+const unlinkOption = ['--unlink', 'take the values away from consumers with which the namespace is no longer shared'] as const;
 
 export const policyCommands: readonly Declaration[] = [
   {
@@ -34,6 +35,7 @@ export const policyCommands: readonly Declaration[] = [
           dryRunOption,
           messageOption,
           emergencyOption,
+          unlinkOption,
           confirmOption,
           ['-y, --yes', 'save even if the change weakens the policy or takes inherited values away, or too few users could approve'],
         ],
@@ -50,7 +52,7 @@ export const policyCommands: readonly Declaration[] = [
         usage: 'rm <path>',
         description: 'delete the policy of a path',
         kind: 'write',
-        options: [dryRunOption, emergencyOption, confirmOption, yesOption],
+        options: [dryRunOption, emergencyOption, unlinkOption, confirmOption, yesOption],
         examples: ['policy rm shop/prod --yes'],
         load: async () => (await import('./policy.ts')).deletePolicy,
       },

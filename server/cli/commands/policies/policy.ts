@@ -65,6 +65,7 @@ export async function setPolicy(run: Run, [pathText, ...assignments]: readonly s
       dryRun: flagOption(run, 'dryRun'),
       confirm: flagOption(run, 'yes') || undefined,
       emergency: textOption(run, 'emergency'),
+      unlink: flagOption(run, 'unlink') || undefined,
     };
     const body = { message: textOption(run, 'message'), ...policy };
     if (!options.dryRun && options.confirm !== true)
@@ -94,17 +95,18 @@ async function confirmWeaker({ io }: Run, change: PolicyChange, isFile: boolean)
 }
 
 export async function deletePolicy(run: Run, [pathText]: readonly string[]): Promise<undefined> {
-  const [path, dryRun] = [pathArgument(pathText), flagOption(run, 'dryRun')];
+  const [path, dryRun, unlink] = [pathArgument(pathText), flagOption(run, 'dryRun'), flagOption(run, 'unlink') || undefined];
   const asks = !dryRun && !flagOption(run, 'yes');
   if (asks && !run.io.stdin.isTerminal) throw new CommandError('without a terminal, deleting a policy needs --yes');
   await withClient(run, async ({ client, write, output }) => {
     if (asks) {
-      const effect = effectText((await client.policies.delete(path, { ...write, dryRun: true })).data);
+      const effect = effectText((await client.policies.delete(path, { ...write, unlink, dryRun: true })).data);
       if (!(await confirm(run.io, `${effect}Delete the policy of ${pathText}?`))) throw new CommandError('nothing was deleted');
     }
     const { data } = await client.policies.delete(path, {
       ...write,
       dryRun,
+      unlink,
       confirm: confirmOption(run, path),
       emergency: textOption(run, 'emergency'),
     });
@@ -118,6 +120,8 @@ function changeText({ path, revision, dryRun, version, matches, mismatches, link
     matches: matchLines(matches),
     links: linkLines(links),
     ...report,
+    // `weaker` says it in words.
+    unlinked: null,
     mismatches: mismatchLines(mismatches),
   }).filter(([, value]) => value !== null && JSON.stringify(value) !== '[]');
   const result = dryRun ? `would be ${verb}` : `${verb}, revision ${revision}, version ${version}`;

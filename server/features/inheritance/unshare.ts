@@ -1,0 +1,112 @@
+/**
+ * Lets the administrator of a source remove the links of consumers with which it is no longer shared. Otherwise a consumer could bind the
+ * source for good, by a schema or a required key. Review still applies, as it would to deleting the values.
+ */
+import { type PolicyContent, reviewInForce } from '../../../lib/contract/policy.ts';
+import { requiredBy } from '../../../lib/contract/required.ts';
+import { type LayerEntry, resolveIn } from '../../../lib/contract/resolution.ts';
+import type { Unlinked } from '../../../lib/contract/schemas/policies.ts';
+import { joinTruncated } from '../../../lib/kernel/truncate.ts';
+import { mayIn } from '../../auth/principal.ts';
+import type { Call, WriteCall } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { readLayer } from '../../services/lists/read-layer.ts';
+import { linearizable } from '../../services/routing/linearizable.ts';
+import { changeDocument } from '../../services/rules/documents.ts';
+import { type LinkEdit, named, unsharedConsumers } from './link-rules.ts';
+import { emergencyFor } from './relink.ts';
+
+const [LISTED_MAX, NAMED_MAX] = [100, 10];
+
+/** The removal of one link. */
+export interface Cut {
+  readonly consumer: string;
+  /** Keys of the source that the consumer loses, or gets from another source afterwards. */
+  readonly altered: readonly string[];
+  readonly required: readonly string[];
+  readonly isEmergency: boolean;
+}
+
+/** @throws ServiceError `link-conflict` if one of them would need an emergency change, and that is banned */
+export async function planCuts(services: Services, call: Call, edit: LinkEdit): Promise<readonly Cut[]> {
+  const { rules } = services;
+  const source = edit.path;
+  const layers = new Map<string, readonly LayerEntry[]>();
+  const cuts: Cut[] = [];
+  for (const consumer of unsharedConsumers(services, edit)) {
+    const sources = rules.sources(consumer);
+    for (const layer of [...sources, consumer].filter((one) => !layers.has(one)))
+      layers.set(layer, (await readLayer(services, linearizable(call), layer, { prefix: '', values: false })).data.rows());
+    const entries = [...sources, consumer].flatMap((layer) => layers.get(layer) ?? []);
+    layers.delete(consumer);
+    const link = { op: 'link', namespace: consumer, sources: sources.filter((one) => one !== source) } as const;
+    const changes = resolveIn(consumer, { sources, entries }, [link]).changes();
+    const altered = changes.map(({ key }) => key);
+    const emergency = emergencyFor(services, edit, consumer, altered);
+    if (emergency === 'banned' || (emergency === 'needed' && !reviewInForce(source, rules.policyOf, altered).emergency))
+      throw new ServiceError(
+        'link-conflict',
+        `this alters ${joinTruncated(altered, NAMED_MAX)} in ${named(call, [consumer])} without review, and emergency changes are not allowed: first delete these keys in ${source}, by a change request`,
+      );
+    const required = changes.flatMap(({ key, after }) => (after === null && requiredBy(consumer, rules.policyOf, key) !== null ? key : []));
+    cuts.push({ consumer, altered, required, isEmergency: emergency === 'needed' });
+  }
+  return cuts;
+}
+
+/** The cuts as the caller may see them, and in words. */
+export function describeCuts(
+  call: Call,
+  source: string,
+  cuts: readonly Cut[],
+): { readonly unlinked?: Unlinked; readonly weaker: readonly string[] } {
+  if (cuts.length === 0) return { weaker: [] };
+  const consumers = cuts.map(({ consumer }) => consumer);
+  const keysOf = (field: 'altered' | 'required'): readonly string[] => [...new Set(cuts.flatMap((cut) => cut[field]))].toSorted();
+  const [altered, required] = [keysOf('altered'), keysOf('required')];
+  const losers = named(
+    call,
+    cuts.flatMap((cut) => (cut.altered.length === 0 ? [] : cut.consumer)),
+  );
+  return {
+    unlinked: {
+      count: consumers.length,
+      consumers: consumers.filter((one) => mayIn(call.principal.grants, 'read', one)),
+      altered: altered.slice(0, LISTED_MAX),
+      emergency: cuts.some(({ isEmergency }) => isEmergency),
+    },
+    weaker: [
+      `${source} is unlinked from ${named(call, consumers)}`,
+      ...(altered.length === 0 ? [] : [`${joinTruncated(altered, NAMED_MAX)} of ${source} is taken away from ${losers}`]),
+      ...(required.length === 0 ? [] : [`required keys that are lost there: ${joinTruncated(required, NAMED_MAX)}`]),
+    ],
+  };
+}
+
+/** Changes the policy of each consumer. Repeating the request finishes what a failure has left. @throws ServiceError `emergency-required` */
+export async function cutLinks(
+  services: Services,
+  call: WriteCall,
+  source: string,
+  cuts: readonly Cut[],
+  reason: string | null,
+): Promise<void> {
+  const reviewed = cuts.flatMap(({ consumer, isEmergency }) => (isEmergency ? consumer : []));
+  if (reviewed.length > 0 && reason === null)
+    throw new ServiceError(
+      'emergency-required',
+      `this alters values in ${named(call, reviewed)}, where changes need a request: give a reason for an emergency change, or first delete the keys in ${source}, by a change request`,
+    );
+  // Each change of the rules has to be applied here before the next.
+  services.lag.forward(call);
+  const each = { ...call, write: { ...call.write, idempotencyKey: null } };
+  for (const { consumer, isEmergency } of cuts)
+    await changeDocument(services, each, { kind: 'policy', name: consumer }, (current) => {
+      const policy = JSON.parse(current?.content ?? '{}') as PolicyContent;
+      const inherits = (policy.inherits ?? []).filter((one) => one !== source);
+      const content = JSON.stringify({ ...policy, inherits: inherits.length === 0 ? undefined : inherits });
+      const message = `${isEmergency ? `Emergency: ${reason}\n` : ''}${source} is no longer shared with this namespace`;
+      return { content, message, weakens: true, restricts: true };
+    });
+}
