@@ -73,6 +73,17 @@ const InstanceCondition = z
   .meta({ id: 'InstanceCondition' });
 export type InstanceCondition = z.infer<typeof InstanceCondition>;
 
+const SourceRestarts = z
+  .object({
+    namespace: NamespaceName,
+    rollout: z.int().nullable().meta({ description: 'The change request that is being rolled out' }),
+    heldServices: z.array(z.string()).meta({ description: 'Services of the consumer that are on hold' }),
+    failed: z.array(z.string()).meta({ description: 'Its instances whose failure has caused a hold' }),
+    instances: z.array(InstanceCondition).meta({ description: 'Its instances that do not run the current values of the source' }),
+  })
+  .meta({ id: 'SourceRestarts' });
+export type SourceRestarts = z.infer<typeof SourceRestarts>;
+
 export const Restarts = z
   .object({
     holds: z.array(RestartHold).meta({ description: 'Oldest first, at most 1000' }),
@@ -80,6 +91,10 @@ export const Restarts = z
     returning: z.int().meta({ description: 'Those of them that wait or are held back in a rollback, and still run its candidate' }),
     instances: z.array(InstanceCondition).meta({ description: 'Those on last known good values first, at most 1000' }),
     missing: z.array(z.string()).meta({ description: 'Nodes that did not respond: their instances are not counted' }),
+    sources: z
+      .array(SourceRestarts)
+      .optional()
+      .meta({ description: 'With `namespace`: its sources that have a rollout or a hold for its instances' }),
   })
   .meta({ id: 'Restarts' });
 export type Restarts = z.infer<typeof Restarts>;

@@ -5,9 +5,9 @@ import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { failureText } from '../../../../lib/contract/instances.ts';
 import { CONDITIONS } from '../../../../lib/contract/restarts.ts';
 import type { ReaderRow } from '../../../../lib/contract/schemas/readers.ts';
-import type { RestartHold, Restarts } from '../../../../lib/contract/schemas/restarts.ts';
+import type { RestartHold, Restarts, SourceRestarts } from '../../../../lib/contract/schemas/restarts.ts';
 import { formatBareToken, parseToken } from '../../../../lib/contract/token.ts';
-import { truncateList } from '../../../../lib/kernel/truncate.ts';
+import { joinTruncated, truncateList } from '../../../../lib/kernel/truncate.ts';
 import { keyArgument, namespaceArgument, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
@@ -16,6 +16,7 @@ import { ago } from '../../text-table.ts';
 import { withClient } from '../../with-client.ts';
 
 const HOLDS_SHOWN_MAX = 10;
+const NAMED_MAX = 3;
 /** The status of a cluster is needed most when it responds slowly. */
 const STATUS_MS = 3000;
 const STATE_LABELS = { has: 'up to date', told: 'unconfirmed', behind: 'behind' } as const;
@@ -34,6 +35,32 @@ function holdLine({ namespace, service, status }: RestartHold): string {
   return `${namespace}: ${status}. Write a fix, or: confman rollout release ${namespace} --service ${service}`;
 }
 
+/**
+ * Names the sources that have a rollout or a hold for the instances of a consumer.
+ *
+ * @param action the command to suggest for a rollout
+ */
+export function sourceLines(restarts: Restarts | null | undefined, action = 'status'): readonly string[] {
+  return (restarts?.sources ?? []).flatMap(({ namespace, rollout, heldServices, instances }) => [
+    ...(rollout === null ? [] : [`the source ${namespace} is rolling out #${rollout}: confman rollout ${action} ${namespace}`]),
+    ...truncateList(
+      heldServices.map(
+        (service) =>
+          `the source ${namespace} holds back ${service}. Write a fix, or: confman rollout release ${namespace} --service ${service}`,
+      ),
+      HOLDS_SHOWN_MAX,
+    ),
+    ...CONDITIONS.flatMap((condition) => {
+      const names = instances.filter((one) => one.condition === condition).map(({ name }) => name);
+      return names.length === 0 ? [] : `${CONDITION_LABELS[condition]} in the source ${namespace}: ${joinTruncated(names, NAMED_MAX)}`;
+    }),
+  ]);
+}
+
+export async function noteSources({ io }: Run, lines: readonly string[]): Promise<void> {
+  for (const line of lines) await io.stderr.write(`confman: ${line}\n`);
+}
+
 /** No lines if all instances are up to date. @param qualified whether the instances are of several namespaces */
 export function restartLines(restarts: Restarts | null | undefined, qualified = false): readonly string[] {
   if (restarts === undefined) return [];
@@ -41,6 +68,7 @@ export function restartLines(restarts: Restarts | null | undefined, qualified = 
   const lines = [
     ...truncateList(restarts.holds.map(holdLine), HOLDS_SHOWN_MAX),
     ...CONDITIONS.flatMap((condition) => conditionLine(restarts, condition, qualified) ?? []),
+    ...sourceLines(restarts),
   ];
   return lines.length === 0 || restarts.missing.length === 0
     ? lines
@@ -49,33 +77,47 @@ export function restartLines(restarts: Restarts | null | undefined, qualified = 
 
 export async function release(run: Run, [namespaceText]: readonly string[]): Promise<undefined> {
   const [namespace, service] = [namespaceArgument(namespaceText), textOption(run, 'service')];
-  await withClient(run, async ({ client, write, output }) => {
+  await withClient(run, async (connection) => {
+    const { client, write, output } = connection;
     const { data } = await client.restarts.release(namespace, { ...write, service });
     await print(run.io, output, data, () =>
       data.released === 0
         ? `${namespace}: nothing was released, because ${service === undefined ? 'no service is' : 'that service is not'} on hold\n`
         : `${namespace}: released ${countOf(data.released, 'hold')}; one instance per service tries the values again, and another failure holds back the rest\n`,
     );
+    await noteSources(run, sourceLines(await restartsOf(connection, namespace)));
   });
 }
 
-function statusOf({ state, stalled, connected, condition, failure, lockedOut }: ReaderRow): string {
+function statusOf({ state, stalled, connected, condition, failure, lockedOut }: ReaderRow, inSource?: string): string {
   if (lockedOut === true) return LOCKED_OUT_LABEL;
-  const progress = stalled ? 'stopped confirming' : STATE_LABELS[state ?? 'told'];
+  const progress = inSource ?? (stalled ? 'stopped confirming' : STATE_LABELS[state ?? 'told']);
   const cause = failure === undefined ? '' : `: ${failureText(failure)}`;
   return `${condition === undefined ? progress : CONDITION_LABELS[condition] + cause}${connected ? '' : ', disconnected'}`;
 }
 
+/** By name, the instances that do not run the current values of a source. */
+function statusesIn(sources: readonly SourceRestarts[]): ReadonlyMap<string, string> {
+  return new Map(
+    sources.flatMap(({ namespace, failed, instances }) => [
+      ...failed.map((name) => [name, `failed with the values of ${namespace}`] as const),
+      ...instances.map(({ name, condition }) => [name, `${CONDITION_LABELS[condition]} in ${namespace}`] as const),
+    ]),
+  );
+}
+
 export async function clients(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {
   const [namespace, key] = [namespaceArgument(namespaceText), keyText === undefined ? undefined : keyArgument(keyText)];
-  await withClient(run, async ({ client, read, output }) => {
-    const { data } = await client.readers.list(namespace, { ...read, key });
+  await withClient(run, async (connection) => {
+    const { client, read, output } = connection;
+    const [{ data }, restarts] = await Promise.all([client.readers.list(namespace, { ...read, key }), restartsOf(connection, namespace)]);
     const { readers, counts, missing } = data;
-    await print(run.io, output, data, () => ({
+    const inSources = statusesIn(restarts?.sources ?? []);
+    await print(run.io, output, { ...data, sources: restarts?.sources }, () => ({
       header: ['CLIENT', 'STATUS', key === undefined ? 'VERSION' : 'REVISION', 'LAST REPORT'],
       rows: readers.map((row) => [
         row.name,
-        statusOf(row),
+        statusOf(row, inSources.get(row.name)),
         key === undefined ? (row.has === null ? '-' : formatBareToken(parseToken(row.has))) : String(row.revision ?? '-'),
         row.reportedAt === null ? '-' : ago(row.reportedAt, Date.now()),
       ]),
@@ -83,5 +125,6 @@ export async function clients(run: Run, [namespaceText, keyText]: readonly strin
     const hidden = counts.has + counts.told + counts.behind - readers.length;
     if (hidden > 0) await run.io.stderr.write(`confman: ${hidden} more are not listed\n`);
     if (missing.length > 0) await run.io.stderr.write(`confman: clients of ${missing.join(', ')} are not listed: no response\n`);
+    await noteSources(run, sourceLines(restarts));
   });
 }

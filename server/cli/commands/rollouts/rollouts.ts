@@ -4,7 +4,7 @@ import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import { failureText } from '../../../../lib/contract/instances.ts';
-import type { RolloutAction } from '../../../../lib/contract/rollouts.ts';
+import { type RolloutAction, isActive } from '../../../../lib/contract/rollouts.ts';
 import type { Rollout, RolloutInstance } from '../../../../lib/contract/schemas/rollouts.ts';
 import { confirmOption, flagOption, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
 import { withClient } from '../../with-client.ts';
@@ -15,7 +15,7 @@ import type { Run } from '../../declaration.ts';
 import { announce, coverageLines, linesText } from './coverage.ts';
 import { planOf } from './plan.ts';
 import { immediateCommand, returnLines, stageLines } from './progress.ts';
-import { restartLines, restartsOf } from './restarts.ts';
+import { noteSources, restartLines, restartsOf, sourceLines } from './restarts.ts';
 import { afterStart, watchRollout } from './wait.ts';
 
 const LATEST = { consistency: 'linearizable' } as const;
@@ -31,11 +31,19 @@ async function onlyOpenRequest({ client, write }: Connection, namespace: string)
   return only.number;
 }
 
-async function nameOf({ client, write }: Connection, args: readonly string[]): Promise<RequestName> {
+/** Unless the namespace has a rollout under way, its user may mean that of a source. @param action the command to suggest there */
+async function nameOf(run: Run, connection: Connection, args: readonly string[], action: string): Promise<RequestName> {
   const [namespace, given] = argumentsOf(args);
-  const number = given ?? (await client.changeRequests.previewRollout(namespace, { ...write, ...LATEST })).data.latest?.number;
-  if (number === undefined) throw new CommandError(`${namespace} has had no rollout`, EXIT.notFound);
-  return { namespace, number };
+  if (given !== undefined) return { namespace, number: given };
+  const { latest } = (await connection.client.changeRequests.previewRollout(namespace, { ...connection.write, ...LATEST })).data;
+  const sources = isActive(latest?.state) ? [] : sourceLines(await restartsOf(connection, namespace), action);
+  if (latest === null) throw new CommandError([noRolloutText(namespace, sources.length > 0), ...sources].join('\n  '), EXIT.notFound);
+  await noteSources(run, sources);
+  return { namespace, number: latest.number };
+}
+
+function noRolloutText(namespace: string, hasSources: boolean): string {
+  return `${namespace} has had no rollout${hasSources ? ' of its own' : ''}`;
 }
 
 export async function start(run: Run, args: readonly string[]): Promise<undefined> {
@@ -61,7 +69,7 @@ function instanceLine({ status: state, name, caller, service, stage, failure }: 
 export async function status(run: Run, args: readonly string[]): Promise<undefined> {
   const [namespace, given] = argumentsOf(args);
   await withClient(run, async (connection) => {
-    if (flagOption(run, 'watch')) return watchRollout(run, connection, await nameOf(connection, args));
+    if (flagOption(run, 'watch')) return watchRollout(run, connection, await nameOf(run, connection, args, 'status'));
     const { client, read, output } = connection;
     const preview = (await client.changeRequests.previewRollout(namespace, read)).data;
     const restarts = await restartsOf(connection, namespace);
@@ -72,7 +80,9 @@ export async function status(run: Run, args: readonly string[]): Promise<undefin
     ];
     const number = given ?? preview.latest?.number;
     if (number === undefined)
-      return print(run.io, output, { ...preview, restarts }, () => linesText([`${namespace} has had no rollout`, ...connected]));
+      return print(run.io, output, { ...preview, restarts }, () =>
+        linesText([noRolloutText(namespace, restarts?.sources !== undefined), ...connected]),
+      );
     const { data } = await client.changeRequests.rollout({ namespace, number }, read);
     const returning = data.state === 'rolled-back' && data.id === preview.latest?.id ? (restarts?.returning ?? 0) : 0;
     const lines = [
@@ -102,7 +112,7 @@ export function control(action: RolloutAction): (run: Run, args: readonly string
   return async (run, args) => {
     await withClient(run, async (connection) => {
       const { client, write, output } = connection;
-      const name = await nameOf(connection, args);
+      const name = await nameOf(run, connection, args, action);
       const latest = async (): Promise<Rollout> => (await client.changeRequests.rollout(name, { ...write, ...LATEST })).data;
       const { id, plan } = await latest();
       // Without a limit every rollback is immediate, and the nodes may not know the field.

@@ -17,6 +17,7 @@ import type { RolloutServices } from '../runtime.ts';
 import { claimsOf } from './claims.ts';
 import type { Ask } from './messages.ts';
 import { LISTED_MAX } from './node.ts';
+import { restartsOfSources } from './sources.ts';
 
 /** Time that the coordinator has for a renewal or a report, and for a first request, which a whole fleet may make at once. */
 const REPLY_MS = 2000;
@@ -54,14 +55,22 @@ function toHold(row: HoldRow): RestartHold {
 }
 
 /** @param namespace null for all that the caller may read */
-export async function getRestarts({ restarts }: RolloutServices, { principal }: Call, namespace: string | null): Promise<Restarts> {
+export async function getRestarts(services: RolloutServices, call: Call, namespace: string | null): Promise<Restarts> {
+  const [{ restarts }, { principal }] = [services, call];
   if (namespace === null) requireRight(principal, 'read');
   else requireNamespace(principal, 'read', namespace);
   const selector = { namespace, scope: principal.scope };
-  const conditions = await restarts.gather(selector);
+  const [conditions, sources] = await Promise.all([
+    restarts.gather(selector),
+    namespace === null ? [] : restartsOfSources(services, call, namespace),
+  ]);
   // A service has a hold for each set of values that has failed, oldest first.
   const newest = new Map(restarts.holds(selector).map((row) => [`${row.namespace} ${row.service}`, row]));
-  return { holds: [...newest.values()].slice(0, LISTED_MAX).map(toHold), ...conditions };
+  return {
+    holds: [...newest.values()].slice(0, LISTED_MAX).map(toHold),
+    ...conditions,
+    sources: sources.length === 0 ? undefined : sources,
+  };
 }
 
 export async function releaseHolds(

@@ -1,0 +1,77 @@
+/** Commands about a consumer, whose instances a rollout or a hold of its source affects. */
+import { afterAll, expect, test } from 'vitest';
+import { EventReader } from '../../../http/testing/sse.ts';
+import { type RolloutFixture, rolloutFixture } from '../../../features/rollouts/testing/rollout-fixture.ts';
+import { TestWorkspace } from '../../testing/test-io.ts';
+
+const prepared = rolloutFixture();
+const workspace = new TestWorkspace();
+afterAll(() => workspace.remove());
+
+interface Consumer {
+  readonly name: string;
+  readonly headers: (instance: string) => Record<string, string>;
+  /** Runs a command as an editor of the consumer alone. `NS` stands for its name. @returns all output */
+  readonly cli: (line: string) => Promise<string>;
+}
+
+/** Links a namespace to that of the fixture, with two instances of a service. */
+async function consumerOf(r: RolloutFixture, service: string): Promise<Consumer> {
+  const { bed, name: source } = r.n;
+  const name = `${service}-${source}`;
+  expect((await bed.api.put(`/api/v1/namespaces/${encodeURIComponent(name)}/policy`, { inherits: [source] })).status).toBe(200);
+  const key = String((await bed.api.post('/api/v1/keys', { name, role: 'editor', scope: [name] })).json['secret']);
+  const headers = (instance: string) => ({ ...r.headers(instance), authorization: `Bearer ${key}`, 'x-confman-service': service });
+  for (const instance of [`${service}-first`, `${service}-second`])
+    for (const layer of [name, `${source}&via=${name}`]) {
+      const stream = await EventReader.open(`${bed.urls[0]}/api/v1/watch?subtree=false&values=true&namespace=${layer}`, headers(instance));
+      r.streams.set(`${instance} ${layer}`, stream);
+      await stream.next(({ event }) => event === 'rollout');
+    }
+  const cli = async (line: string): Promise<string> => {
+    const env = { CONFMAN_ENDPOINT: bed.urls[0] ?? '', CONFMAN_KEY: key };
+    const { stdout, stderr } = await workspace.run(line.replaceAll('NS', name).split(' '), { env });
+    return stdout + stderr;
+  };
+  return { name, headers, cli };
+}
+
+async function shared(): Promise<RolloutFixture> {
+  const r = await prepared({ rollout: { paceWrites: true } });
+  r.n.bed.apis.cluster.raiseLevel();
+  await r.n.setPolicy({ rollout: { paceWrites: true }, sharedWith: [`web-${r.n.name}`, `api-${r.n.name}`] });
+  return r;
+}
+
+test('name the source that is rolling out', async () => {
+  const r = await shared();
+  const { cli } = await consumerOf(r, 'web');
+  expect(await cli('rollout status NS')).not.toContain('source');
+  await r.start();
+  for (const line of ['rollout status NS', 'rollout status NS --watch', 'clients NS'])
+    expect(await cli(line)).toContain(`the source ${r.n.name} is rolling out #1: confman rollout status ${r.n.name}`);
+  expect(await cli('rollout rollback NS')).toContain(`confman rollout rollback ${r.n.name}`);
+});
+
+test('name the source that holds back their service, and no other consumer', async () => {
+  const r = await shared();
+  const [web, api] = [await consumerOf(r, 'web'), await consumerOf(r, 'api')];
+  let sequence = 0;
+  const say = async (instance: string, status: string, failure?: object): Promise<unknown> => {
+    const body = { sequence: ++sequence, status, values: 'bad', namespaces: [{ namespace: r.n.name, keys: ['a'] }], failure };
+    const response = await r.n.bed.apis.apps[0]?.inject({ method: 'POST', url: '/api/v1/permits', headers: web.headers(instance), body });
+    return response?.json<{ state: string }>().state;
+  };
+  await expect.poll(async () => say('web-first', 'requested'), { timeout: 20_000 }).toBe('granted');
+  await say('web-first', 'failed', { source: 'program', exitCode: 3 });
+  await expect.poll(async () => say('web-second', 'requested')).toBe('held');
+  const waiting = say('web-second', 'held');
+  await expect.poll(async () => web.cli('clients NS')).toMatch(new RegExp(`web-second +held back in ${r.n.name}`));
+  expect(await web.cli('clients NS')).toMatch(new RegExp(`web-first +failed with the values of ${r.n.name}`));
+  for (const line of ['rollout status NS', 'rollout release NS', 'clients NS']) {
+    expect(await web.cli(line)).toContain(`confman rollout release ${r.n.name} --service web`);
+    expect(await api.cli(line)).not.toContain('web');
+  }
+  await r.n.bed.api.post(`${r.n.path}/restarts/release`, {});
+  await waiting;
+});
