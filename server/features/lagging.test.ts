@@ -43,6 +43,7 @@ test('a node without a copy of a group gets nothing of it for a revoked key', as
 test('a node that is behind only in default sends nothing that another group has stored after a revocation', async () => {
   const { api, late, watch, revoked } = await revokedBehind(true);
   for (const path of NEWER) expectProblem(await api.get(path, revoked), 'rules-not-reached');
+  expectProblem(await api.get('/api/v1/watch?namespace=shop', revoked), 'rules-not-reached');
   const waiting = NEWER.map(async (path) => api.get(path, { ...revoked, headers: {} }));
   await expect.poll(async () => (await api.get('/metrics', { url: revoked.url })).text).toContain(`confman_read_waiters ${NEWER.length}`);
   late.holdApply(false);

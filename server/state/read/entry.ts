@@ -22,6 +22,7 @@ const onLiveEntry = and(
 
 /** Answer of a single statement. */
 export type SingleAnswer<N extends QueryName> = ReadAnswer<N> & {
+  readonly guard: number;
   /** Set while deletions of namespaces are unfinished, because one of them may have deleted the entry. */
   readonly isUnsure?: boolean | undefined;
 };
@@ -97,13 +98,14 @@ export function prepareEntryType({ sqlite, db }: Connection): (query: Query<'ent
     index: meta.appliedIndex,
     ownershipIndex: meta.ownershipIndex,
     deletionsIndex: meta.deletionsIndex,
+    guard: meta.guard,
     type: entries.type,
   };
   const query = db.select(columns).from(meta).leftJoin(entries, onLiveEntry).where(eq(meta.id, 1));
   const select = new DirectSelect(sqlite, query, namesOf(columns));
   return ({ namespace, key }) => {
-    const { term, index, ownershipIndex, deletionsIndex, type } = must(select.get({ namespace, key }), 'a state has its meta row');
+    const { term, index, ownershipIndex, deletionsIndex, guard, type } = must(select.get({ namespace, key }), 'a state has its meta row');
     const isUnsure = type !== null && deletionsIndex > 0;
-    return { applied: { term, index }, ownershipIndex, data: type, ...(isUnsure ? { isUnsure } : {}) };
+    return { applied: { term, index }, ownershipIndex, guard, data: type, ...(isUnsure ? { isUnsure } : {}) };
   };
 }

@@ -4,7 +4,8 @@ import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { must } from '../../../lib/kernel/assert.ts';
 import { apiKeyOf, type ApiKeyRecord } from '../apply/keys.ts';
 import { apiKeys, meta } from '../schema.ts';
-import type { AnswerOf, ApiKeyRow, Query, ReadAnswer } from '../types.ts';
+import type { AnswerOf, ApiKeyRow, Query } from '../types.ts';
+import type { SingleAnswer } from './entry.ts';
 
 const p = sql.placeholder;
 
@@ -14,20 +15,20 @@ function rowOf(record: ApiKeyRecord): ApiKeyRow {
 
 function prepareOne(db: BetterSQLite3Database, on: SQL) {
   const select = db
-    .select({ term: meta.appliedTerm, index: meta.appliedIndex, key: apiKeys })
+    .select({ term: meta.appliedTerm, index: meta.appliedIndex, guard: meta.guard, key: apiKeys })
     .from(meta)
     .leftJoin(apiKeys, on)
     .where(eq(meta.id, 1))
     .prepare();
-  return (wanted: string): { applied: ReadAnswer<'keyById'>['applied']; data: ApiKeyRow | null } => {
-    const { term, index, key } = must(select.get({ wanted }), 'a state has its meta row');
-    return { applied: { term, index }, data: key === null ? null : rowOf(key) };
+  return (wanted: string): SingleAnswer<'keyById'> => {
+    const { term, index, guard, key } = must(select.get({ wanted }), 'a state has its meta row');
+    return { applied: { term, index }, guard, data: key === null ? null : rowOf(key) };
   };
 }
 
 export interface KeyReader {
-  readonly bySecretHash: (query: Query<'keyBySecretHash'>) => ReadAnswer<'keyBySecretHash'>;
-  readonly byId: (query: Query<'keyById'>) => ReadAnswer<'keyById'>;
+  readonly bySecretHash: (query: Query<'keyBySecretHash'>) => SingleAnswer<'keyBySecretHash'>;
+  readonly byId: (query: Query<'keyById'>) => SingleAnswer<'keyById'>;
   /** Reads a page of keys in the order of their ids. */
   readonly keys: (query: Query<'keys'>) => AnswerOf<'keys'>;
 }
