@@ -64,7 +64,7 @@ export function LiveUpdates(): null {
     const namespaces = new Set(changes.map(({ namespace }) => namespace));
     void queries.invalidateQueries({ queryKey: keys.latest() });
     for (const { path, policy } of queries.getQueryData(policiesQuery(reader).queryKey)?.data.items ?? [])
-      if (policy?.inherits?.some((source) => namespaces.has(source)) === true)
+      if (policy?.inherits?.some((source) => namespaces.has(source) || namespaces.has(path)) === true)
         void queries.invalidateQueries({ queryKey: [...keys.inherited(), path] });
     for (const namespace of namespaces) {
       const here = changes.filter((change) => change.namespace === namespace);

@@ -10,7 +10,13 @@ import { RequestBadge } from './request-badge.tsx';
 const SHOWN_MAX = 3;
 
 /** Links to the open change requests of a table's namespaces. Rollouts come first, because some clients already run their values. */
-export function OpenRequests({ requests }: { readonly requests: readonly RequestSummary[] }): ReactElement {
+export function OpenRequests({
+  requests,
+  namespaces,
+}: {
+  readonly requests: readonly RequestSummary[];
+  readonly namespaces: readonly string[];
+}): ReactElement {
   const sorted = requests.toSorted((a, b) => Number(isActive(b.rollout?.state)) - Number(isActive(a.rollout?.state)));
   const row = 'flex min-h-8 items-center gap-2 px-4 text-sm -outline-offset-2 hover:bg-ink/4';
   return (
@@ -20,7 +26,7 @@ export function OpenRequests({ requests }: { readonly requests: readonly Request
           <GitPullRequest className="size-3.5 shrink-0 text-accent" aria-hidden />
           <span className="truncate">
             <span className="font-medium">
-              {leafOf(request.namespace)} #{request.number}
+              {namespaces.includes(request.namespace) ? leafOf(request.namespace) : request.namespace} #{request.number}
             </span>{' '}
             {request.title}
           </span>

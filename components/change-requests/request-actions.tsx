@@ -7,7 +7,7 @@ import { COMMENT_CHARS_MAX } from '../../lib/contract/change-requests.ts';
 import { completePlan, isActive } from '../../lib/contract/rollouts.ts';
 import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
 import { confirmDeletionLabel } from '../entries/review/strings.ts';
-import { useIsProtected } from '../policies/environment.tsx';
+import { type Resolution, useGuardsDeletions } from '../inheritance/use-resolution.ts';
 import { PlanSummary } from '../rollouts/plan-summary.tsx';
 import { useRolloutPreviews } from '../rollouts/use-rollout-previews.ts';
 import { useConsole } from '../shell/console-provider.tsx';
@@ -61,7 +61,7 @@ function stepOf(action: RequestAction, { request, iteration }: RequestProps, gua
 }
 
 /** One sentence on what a change request still needs, the next action, and the other steps that change its state. */
-export function RequestActions(props: RequestProps): ReactElement {
+export function RequestActions({ resolution, ...props }: RequestProps & { readonly resolution: Resolution }): ReactElement {
   const { request, iteration } = props;
   const { namespace, state, whenApproved, plan, publishedVersion } = request;
   const { reader, session } = useConsole();
@@ -69,7 +69,7 @@ export function RequestActions(props: RequestProps): ReactElement {
   const [asking, setAsking] = useState<RequestAction | null>(null);
   const comment = useCommentDraft(request);
   const deletions = request.changes.filter(({ op }) => op === 'delete');
-  const guarded = useIsProtected()(namespace, deletions) && deletions.length > 0;
+  const guarded = useGuardsDeletions(resolution)(namespace, deletions) && deletions.length > 0;
   const preview = useRolloutPreviews([namespace]).get(namespace);
   const revert = useQuery({ ...revertQuery(reader, request), enabled: state === 'published' }).data ?? null;
   const { actions, next } = actionsOf({ request, preview, userId: session.actor.id, isReverted: revert !== null });
@@ -85,7 +85,10 @@ export function RequestActions(props: RequestProps): ReactElement {
       <Notice look={lookOf(request)} title={<output>{request.status}</output>}>
         {state === 'open' && whenApproved !== null ? (
           <p>
-            {plan === undefined ? 'It will be published once approved' : 'Rolls out after approval'} (set by {whenApproved.name}).
+            {plan === undefined
+              ? `It will be published ${request.approved ? 'automatically' : 'once approved'}`
+              : 'Rolls out after approval'}{' '}
+            (set by {whenApproved.name}).
           </p>
         ) : null}
         {plan === undefined ? null : <PlanSummary plan={completePlan(plan)} preview={preview} />}

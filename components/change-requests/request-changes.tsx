@@ -29,6 +29,8 @@ import { Comment } from './request-timeline.tsx';
 import { editWarning } from './strings.ts';
 import type { RequestProps } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
+import type { Resolution } from '../inheritance/use-resolution.ts';
+import { SkeletonLines } from '../ui/skeleton.tsx';
 import { RevealedChanges } from './revealed-changes.tsx';
 
 const ENTER_AGAIN_HINT = 'The proposed value is restricted. Enter the value to propose.';
@@ -40,7 +42,7 @@ interface Open {
 }
 
 /** The diff of a change request, where single changes are commented on, edited, merged or removed. */
-export function RequestChanges(props: RequestProps): ReactElement {
+export function RequestChanges({ resolution, ...props }: RequestProps & { readonly resolution: Resolution }): ReactElement {
   const { request, iteration } = props;
   const [open, setOpen] = useState<Open | null>(null);
   const reveals = mayReveal(useConsole().session.grants, request.namespace);
@@ -78,14 +80,18 @@ export function RequestChanges(props: RequestProps): ReactElement {
   };
   return (
     <>
-      <EditList
-        namespace={request.namespace}
-        edits={request.changes.map((change) => editOf(request, change))}
-        renderActions={renderActions}
-        renderBelow={({ key }) =>
-          request.steps.map((step) => (step.kind === 'comment' && step.subject === key ? <Comment key={step.step} step={step} /> : null))
-        }
-      />
+      {resolution.isLoading ? (
+        <SkeletonLines lines={3} />
+      ) : (
+        <EditList
+          namespace={request.namespace}
+          edits={resolution.edits}
+          renderActions={renderActions}
+          renderBelow={({ key }) =>
+            request.steps.map((step) => (step.kind === 'comment' && step.subject === key ? <Comment key={step.step} step={step} /> : null))
+          }
+        />
+      )}
       {open?.kind === 'comment' ? (
         <StepDialog
           {...props}

@@ -33,6 +33,8 @@ import type { RequestProps, StepCall } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
 import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
+import { Effects } from '../entries/review/edit-list.tsx';
+import { useRelated } from './use-related.tsx';
 import { ReachNotice } from '../inheritance/reach.tsx';
 
 /** Page of one change request. */
@@ -64,6 +66,7 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
   const { namespace, title, description } = request;
   const [read, setRead] = useState(request.iteration);
   const [editing, setEditing] = useState(false);
+  const { resolution, ...related } = useRelated(request);
   const editedByOthers =
     read < request.iteration &&
     request.steps
@@ -101,24 +104,26 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
           {notices}
           <OutageNotice namespaces={[namespace]} />
           <EditedMeanwhile {...props} />
-          <RequestActions {...props} />
+          <RequestActions {...props} resolution={resolution} />
           {request.rollout === undefined ? null : request.rollout.outdated === true ? (
             <EarlierRollback {...props} />
           ) : (
             <RequestRollout {...props} />
           )}
           <ChangesSinceReview request={request} />
-          {description === '' ? null : (
+          {related.description === '' ? null : (
             <Panel>
               <p className="text-sm break-words whitespace-pre-wrap">
-                <LinkedText text={description} />
+                <LinkedText text={related.description} />
               </p>
             </Panel>
           )}
+          {related.notices}
+          <RequestChanges {...props} resolution={resolution} />
           {request.state === 'open' || request.state === 'draft' ? (
-            <ReachNotice namespace={request.namespace} changes={request.changes} />
+            <ReachNotice namespace={namespace} changes={request.changes} outcomes={resolution.outcomes} />
           ) : null}
-          <RequestChanges {...props} />
+          <Effects resolution={resolution} />
           <EarlierRollouts {...props} />
           <Panel title="Activity">
             <RequestTimeline request={request} />

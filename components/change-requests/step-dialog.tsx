@@ -4,7 +4,7 @@ import type { ComponentProps, ReactElement, ReactNode } from 'react';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { EditList } from '../entries/review/edit-list.tsx';
 import { Button } from '../ui/button.tsx';
-import { editOf } from './change-edits.ts';
+import { useRelated } from './use-related.tsx';
 import { ChangesIn } from '../policies/environment.tsx';
 import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 import { Field, type FieldProps, TextInput } from '../ui/field.tsx';
@@ -69,9 +69,14 @@ export function EditedMeanwhile({
       <Notice look="warn" live="assertive" title="This request was edited after you opened it. Read its changes again." actions={button}>
         {withChanges ? <span className="break-words whitespace-pre-wrap">{`${request.title}\n${request.description}`.trim()}</span> : null}
       </Notice>
-      {withChanges ? <EditList namespace={request.namespace} edits={request.changes.map((change) => editOf(request, change))} /> : null}
+      {withChanges ? <ResolvedChanges request={request} /> : null}
     </>
   );
+}
+
+function ResolvedChanges({ request }: Pick<RequestProps, 'request'>): ReactElement {
+  const { resolution } = useRelated(request);
+  return <EditList namespace={request.namespace} edits={resolution.edits} />;
 }
 
 export function StepError({ error }: Pick<Stepping, 'error'>): ReactElement | null {

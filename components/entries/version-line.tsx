@@ -7,6 +7,8 @@ import { FreshnessBadge } from '../shell/reads/freshness-badge.tsx';
 import { ownChange } from '../shell/reads/own-change.ts';
 import { useHydrated } from '../ui/use-hydrated.ts';
 import type { AnswerMeta } from '../../lib/client/types.ts';
+import { useInherited } from '../inheritance/inherited.tsx';
+import { useLayers } from '../policies/environment.tsx';
 import { ClientsLink } from './clients/clients-link.tsx';
 
 export interface VersionLineProps {
@@ -21,7 +23,9 @@ export interface VersionLineProps {
 export function VersionLine({ read, namespaces, children }: VersionLineProps): ReactElement {
   const { clusterId } = useConsole();
   const [only] = namespaces;
-  const saves = useHydrated() ? lastSaves(clusterId, namespaces) : [];
+  const layers = useLayers(namespaces);
+  const isWhole = useInherited().unknown.length === 0;
+  const saves = useHydrated() && isWhole ? lastSaves(clusterId, layers) : [];
   return (
     <div className="mt-auto flex min-h-8 shrink-0 flex-wrap items-center justify-between gap-x-4 border-t bg-surface pr-4 pl-2.5">
       {read === undefined ? <span /> : <FreshnessBadge read={read} own={ownChange(read.token, saves)} />}

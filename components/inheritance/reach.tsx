@@ -2,18 +2,18 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { Fragment, type ReactElement } from 'react';
-import { overrideTexts, reachText } from '../../lib/contract/reach-text.ts';
+import { reachText } from '../../lib/contract/reach-text.ts';
 import { countOf } from '../../lib/kernel/count-of.ts';
 import type { Reach } from '../../lib/contract/schemas/inheritance.ts';
-import { covers } from '../../lib/contract/scope.ts';
-import { joinTruncated, truncateList } from '../../lib/kernel/truncate.ts';
-import { useEnvironment, usePolicies } from '../policies/environment.tsx';
+import { joinTruncated } from '../../lib/kernel/truncate.ts';
+import { usePolicies } from '../policies/environment.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
 import { keys as queryKeys } from '../shell/queries/keys.ts';
 import { Link } from '../ui/link.tsx';
 import { Notice } from '../ui/notice.tsx';
-import { useInheritedIn } from './inherited.tsx';
+import { useMayRead } from './origin.tsx';
+import type { ResolvedEdits } from './resolve-edits.ts';
 
 /** Instances come and go without an event. */
 const POLL_MS = 10_000;
@@ -36,7 +36,7 @@ function useReach(
 }
 
 function NamespaceLink({ namespace }: { readonly namespace: string }): ReactElement {
-  if (!useConsole().session.grants.some(({ scope }) => covers(scope, namespace))) return <span className="font-medium">{namespace}</span>;
+  if (!useMayRead()(namespace)) return <span className="font-medium">{namespace}</span>;
   return (
     <Link href={paths.namespace(namespace)} className="font-medium underline underline-offset-2">
       {namespace}
@@ -61,25 +61,31 @@ function Consumers({ reach: { consumers } }: { readonly reach: Reach }): ReactEl
   );
 }
 
-type Changes = readonly { readonly key: string; readonly op?: string; readonly after?: unknown }[];
-
-function Overrides({ namespace, changes }: { readonly namespace: string; readonly changes: Changes }): ReactElement | null {
-  const { entries } = useInheritedIn([namespace]);
-  const deletes = new Map(changes.map(({ key, op, after }) => [key, op === 'delete' || after === null]));
-  const texts = overrideTexts(useEnvironment(namespace), [...entries.values()], deletes);
-  return texts.length === 0 ? null : <Notice look="info" title={truncateList(texts, KEYS_NAMED_MAX).join('. ')} />;
+interface ReachProps extends Pick<ResolvedEdits, 'outcomes'> {
+  readonly namespace: string;
+  readonly changes: readonly { readonly key: string }[];
 }
 
-/** Shows whom a change reaches in a source, and what it overrides or uncovers in a consumer. */
-export function ReachNotice({ namespace, changes }: { readonly namespace: string; readonly changes: Changes }): ReactElement | null {
-  const { reach, error } = useReach(
-    namespace,
-    changes.map(({ key }) => key),
-  );
+/** Shows whom a change of a source reaches, once the whole change is made. */
+export function ReachNotice({ namespace, changes, outcomes }: ReachProps): ReactElement | null {
+  const keys = changes.map(({ key }) => key);
+  const { reach: now, error } = useReach(namespace, keys);
+  const policies = usePolicies();
   if (error !== null)
     return <Notice look="warn" title={`${namespace} is shared, and the reach of this change is unknown: ${error.message}`} />;
-  const text = reach === undefined ? null : reachText(reach);
-  if (reach === undefined || text === null) return <Overrides namespace={namespace} changes={changes} />;
+  if (now === undefined) return null;
+  const consumers = now.consumers.map((consumer) => {
+    const [outcome, layers] = [
+      outcomes.get(consumer.namespace),
+      [...(policies.get(consumer.namespace)?.inherits ?? []), consumer.namespace],
+    ];
+    if (outcome === undefined) return consumer;
+    const overrides = keys.filter((key) => layers.indexOf(outcome.at(key).after?.namespace ?? '') > layers.indexOf(namespace));
+    return { ...consumer, overrides, reached: overrides.length < keys.length };
+  });
+  const reach = { ...now, consumers };
+  const text = reachText(reach);
+  if (text === null) return null;
   return (
     <Notice look="info" live="polite" title={text}>
       <Consumers reach={reach} />
@@ -104,7 +110,7 @@ export function LinksBar({ namespace }: { readonly namespace: string }): ReactEl
               <NamespaceLink namespace={source} />
             </Fragment>
           ))}
-          . {inherits.length > 1 ? 'Later sources win, and own entries last.' : 'Own entries win.'}
+          . {inherits.length > 1 ? 'Values set here take priority, then later sources.' : 'Values set here take priority.'}
         </p>
       ) : reach === undefined || count === null || count === 0 ? (
         <p>

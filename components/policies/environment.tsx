@@ -39,6 +39,12 @@ export function usePolicies(): Policies {
   return useContext(Context);
 }
 
+/** Returns some namespaces and their sources. */
+export function useLayers(namespaces: readonly string[]): readonly string[] {
+  const policies = useContext(Context);
+  return namespaces.flatMap((namespace) => [namespace, ...(policies.get(namespace)?.inherits ?? [])]);
+}
+
 /** Asks about some keys of a namespace. Without them, it asks about the namespace as a whole. */
 type KeysTest = (namespace: string, changes?: readonly { readonly key: string }[]) => boolean;
 

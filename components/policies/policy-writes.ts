@@ -1,15 +1,21 @@
 /** Changes policies without overwriting concurrent changes. */
+import type { PolicyWriteOptions } from '../../lib/client/resources/policies.ts';
 import type { Policy } from '../../lib/contract/schemas/policies.ts';
 import type { Reader } from '../shell/queries/reader.ts';
 import { LATEST } from '../shell/queries/reader.ts';
 
-export async function updatePolicy({ client }: Reader, path: string, update: (policy: Policy) => Policy): Promise<void> {
+export async function updatePolicy(
+  { client }: Reader,
+  path: string,
+  update: (policy: Policy) => Policy,
+  options: PolicyWriteOptions = {},
+): Promise<void> {
   const { own } = (await client.policies.get(path, LATEST)).data;
   const policy = own?.policy ?? null;
   const next = update(policy ?? {});
   // A job that resumes repeats its steps.
   if (JSON.stringify(next) === JSON.stringify(policy)) return;
-  await client.policies.put(path, next, policy === null ? { ifNoneMatch: '*' } : { ifMatch: String(own?.revision) });
+  await client.policies.put(path, next, { ...options, ...(policy === null ? { ifNoneMatch: '*' } : { ifMatch: String(own?.revision) }) });
 }
 
 /** Adds a pattern to a list of a path's policy, and removes the opposite one. */

@@ -87,6 +87,8 @@ export interface SecretProps {
   readonly entryKey: string;
   /** Values that the children show. They are checked for credentials. */
   readonly values: readonly (string | null | undefined)[];
+  /** Masks them whatever the policies of `namespace` say. */
+  readonly always?: boolean | undefined;
   /** Whether the button gets the focus at once. */
   readonly takesFocus?: boolean | undefined;
   readonly onReveal?: (() => void) | undefined;
@@ -96,8 +98,17 @@ export interface SecretProps {
 }
 
 /** Shows the values of a key. If they are secret, a button shows them first. */
-export function Secret({ namespace, entryKey, values, takesFocus = false, onReveal, preview, children }: SecretProps): ReactElement {
-  const { masked, reveal } = useMasking(namespace, entryKey, values);
+export function Secret({
+  namespace,
+  entryKey,
+  values,
+  always,
+  takesFocus = false,
+  onReveal,
+  preview,
+  children,
+}: SecretProps): ReactElement {
+  const { masked, reveal } = useMasking(namespace, entryKey, values, always);
   const [asked, setAsked] = useState(false);
   if (masked) {
     return (

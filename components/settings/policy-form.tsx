@@ -1,6 +1,9 @@
 'use client';
 
-import type { ReactElement, ReactNode } from 'react';
+import { type ReactElement, type ReactNode, useEffect, useRef } from 'react';
+import { leafOf } from '../../lib/changes/stages.ts';
+import { covers } from '../../lib/contract/scope.ts';
+import { usePolicies } from '../policies/environment.tsx';
 import { MAX_UNAVAILABLE_DEFAULT } from '../../lib/contract/instances.ts';
 import { countText, namesText } from '../../lib/contract/policy-text.ts';
 import { completePlan } from '../../lib/contract/rollouts.ts';
@@ -9,7 +12,7 @@ import { deriveSchema, formOf, type RuleForm } from '../schemas/rule-form.ts';
 import { SchemaFields } from '../schemas/schema-fields.tsx';
 import { errorAt } from '../shell/field-errors.ts';
 import { Field, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
-import { CheckField } from '../ui/form-fields.tsx';
+import { CheckField, NameField } from '../ui/form-fields.tsx';
 import { Panel } from '../ui/page.tsx';
 import { toast } from '../ui/toast.ts';
 import { ColourOptions, LabelRows } from './label-rows.tsx';
@@ -32,13 +35,12 @@ const HINTS: Partial<Record<FieldName, string>> = {
   restricted: 'Only users and API keys with the reveal permission can read their values. Grant it to your services first.',
   secret: 'Masked in addition to detected passwords, tokens and API keys. Start a pattern with ! to unmask keys.',
   own: 'Their values may differ between environments.',
-  inherits: 'Up to four namespaces, one per line. Later ones win, and own entries last.',
-  sharedWith: 'Namespaces that may inherit from this one, such as */prod. Their readers can then see its current values.',
-  protected: 'To delete anything, users have to type the name of the namespace.',
+  protected: 'To delete a value, users have to type the name of the namespace.',
   except: 'Paths without approval, schemas, required keys, required rollouts and deletion protection. Restricted keys stay restricted.',
   label: 'For example production. Shown wherever something is read or changed here.',
 };
 
+const LINKED_MAX = 12;
 const PLAN = completePlan({});
 const PLACEHOLDERS: Partial<Record<FieldName, string>> = {
   stages: `${PLAN.stages.join('%, ')}%`,
@@ -147,6 +149,39 @@ function Section({ title, children }: { readonly title: string; readonly childre
   );
 }
 
+/** Links apply to single namespaces, so a service has these fields for each environment. */
+function SharedValues({ namespaces, ...props }: PolicyFormProps & { readonly namespaces: readonly string[] }): ReactElement {
+  const { path, drafts } = props;
+  const policies = usePolicies();
+  const lead = useRef<HTMLParagraphElement>(null);
+  useEffect(() => {
+    if (location.hash === '#shared-values') lead.current?.parentElement?.querySelector('input')?.focus();
+  }, []);
+  const field = (namespace: string, name: 'inherits' | 'sharedWith'): ReactElement => (
+    <NameField
+      key={`${namespace} ${name}`}
+      label={namespace === path ? FIELDS[name].label : `${leafOf(namespace)} ${FIELDS[name].label.toLowerCase()}`}
+      value={drafts.textOf(namespace, name).replaceAll('\n', ', ')}
+      suggestions={
+        name === 'inherits'
+          ? [...policies].flatMap(([source, { sharedWith = [] }]) => (source !== namespace && covers(sharedWith, namespace) ? source : []))
+          : undefined
+      }
+      error={faultOf({ ...props, path: namespace, name, preview: namespace === path ? props.preview : undefined })}
+      onChange={(text) => drafts.set(namespace, name, text.replaceAll(', ', '\n'))}
+    />
+  );
+  return (
+    <Section title="Shared values">
+      <p ref={lead} className="col-span-full text-xs text-ink-soft">
+        Inherit from up to four namespaces, such as shared/prod, separated by commas. Values set here take priority, then later namespaces.
+        “Shared with” names who may inherit from here, such as */prod.
+      </p>
+      {namespaces.flatMap((namespace) => [field(namespace, 'inherits'), field(namespace, 'sharedWith')])}
+    </Section>
+  );
+}
+
 /** All fields of the policy of one path. @param requiredBy paths above whose policies require approval here */
 export function PolicyForm({
   requiredBy,
@@ -158,6 +193,8 @@ export function PolicyForm({
     names.map((name) => <Text key={name} {...props} name={name} lines={lines} />);
   const checks = (names: readonly FieldName[]): ReactNode => names.map((name) => <Check key={name} {...props} name={name} />);
   const isNamespace = useNamespaceNames()?.includes(path) === true;
+  const hasOwnLinks =
+    isNamespace || environments.length === 0 || drafts.textOf(path, 'inherits') + drafts.textOf(path, 'sharedWith') !== '';
   const ownPlans = environments.filter((one) => drafts.storedOf(one)?.rollout !== undefined);
   const reviewHint =
     requiredBy.length === 0
@@ -188,9 +225,7 @@ export function PolicyForm({
         </p>
         {texts(['required', 'restricted', 'secret', 'own'], true)}
       </Section>
-      {environments.length > 0 && drafts.textOf(path, 'inherits') + drafts.textOf(path, 'sharedWith') === '' && !isNamespace ? null : (
-        <Section title="Shared values">{texts(['inherits', 'sharedWith'], true)}</Section>
-      )}
+      <SharedValues {...props} namespaces={[...(hasOwnLinks ? [path] : []), ...environments.slice(0, LINKED_MAX)]} />
       <Section title="Labels, deletions and exemptions">
         {texts(['label'])}
         <Field label={FIELDS.colour.label}>

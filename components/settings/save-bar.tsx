@@ -7,6 +7,8 @@ import { Notice } from '../ui/notice.tsx';
 import { FIELD_NAMES, type FieldName, FIELDS } from './policy-fields.ts';
 import type { EditedPolicy, PolicyDrafts } from './use-policy-drafts.ts';
 import type { PolicySave } from './use-policy-save.ts';
+import { TypedName } from '../ui/typed-name.tsx';
+import { Refusal } from './refusal.tsx';
 import { Field, TextInput } from '../ui/field.tsx';
 
 const TEXT_CHARS_MAX = 200;
@@ -42,12 +44,11 @@ function Conflict({
 /** Lists the unsaved settings with their conflicts, errors and effects, and saves them. */
 export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; readonly saving: PolicySave }): ReactElement {
   const { edited } = drafts;
-  const { previews, findings, error, isPending, isBlocked, emergency, save } = saving;
+  const { previews, findings, error, isPending, isBlocked, emergency, guarded, save } = saving;
   const errors = [
     ...edited.flatMap(({ faults }) =>
       FIELD_NAMES.flatMap((name) => (faults[name] === undefined ? [] : [`Correct “${FIELDS[name].label}” first.`])),
     ),
-    ...previews.flatMap((one) => (one.error === undefined ? [] : [`${one.edited.path}: ${one.error.message}`])),
     ...(error === null ? [] : [error.message]),
   ];
   return (
@@ -58,6 +59,7 @@ export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; rea
         {edited.flatMap((one) =>
           one.conflicts.map((name) => <Conflict key={`${one.path} ${name}`} edited={one} name={name} drafts={drafts} />),
         )}
+        {previews.map((one) => one.error && <Refusal key={one.edited.path} path={one.edited.path} message={one.error.message} />)}
         {errors.length === 0 ? null : <Notice look="bad" live="polite" title={errors.join(' ')} />}
         {findings.length === 0 ? null : (
           <Notice look="warn" live="polite" title="Check this before saving">
@@ -79,6 +81,9 @@ export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; rea
           )}
         </Field>
       )}
+      {guarded.map(({ path, typed, set }) => (
+        <TypedName key={path} label={`${path} is protected, and loses many keys. Type its name to confirm`} value={typed} onChange={set} />
+      ))}
       <div className="flex flex-wrap items-center gap-2">
         <Button look="primary" aria-disabled={isBlocked} onClick={save}>
           {isPending ? 'Saving' : findings.length === 0 ? 'Save' : 'Confirm and save'}

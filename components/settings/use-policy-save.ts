@@ -3,6 +3,7 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 import { isConfmanError } from '../../lib/client/errors.ts';
+import { linkChangeText } from '../../lib/contract/reach-text.ts';
 import type { PolicyChange } from '../../lib/contract/schemas/policies.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { keys } from '../shell/queries/keys.ts';
@@ -33,17 +34,15 @@ export interface PolicySave {
   readonly error: Error | null;
   /** The reason for a change of links that bypasses a review; null if none is needed. */
   readonly emergency: { readonly reason: string; readonly set: (reason: string) => void } | null;
+  /** Namespaces whose names have to be typed, because many protected keys are lost. */
+  readonly guarded: readonly { readonly path: string; readonly typed: string; readonly set: (name: string) => void }[];
   readonly save: () => void;
 }
 
 function findingsOf({ edited, change }: Preview): readonly string[] {
   if (change === undefined) return [];
-  const { weaker, warnings = [], approvers, mismatches, links } = change;
-  const findings = [...weaker.map((what) => `Weaker: ${what}`), ...warnings];
-  if (links !== undefined && links.count > 0)
-    findings.push(
-      `Resolved values of ${edited.path} change${links.emergency ? ' without review' : ''}: ${truncateList(links.altered, 10, links.count).join(', ')}`,
-    );
+  const { weaker, warnings = [], approvers, mismatches } = change;
+  const findings = [...weaker.map((what) => (what.includes(' is shared with ') ? what : `Weaker: ${what}`)), ...warnings];
   if (approvers !== undefined && JSON.stringify(edited.policy.review) !== JSON.stringify(edited.stored.review))
     findings.push(`${pluralize(approvers, 'user', 'users')} could approve in ${edited.path}. The author of a request does not count`);
   if (mismatches === undefined || (mismatches.count === 0 && mismatches.complete)) return findings;
@@ -56,6 +55,18 @@ function findingsOf({ edited, change }: Preview): readonly string[] {
         `${namespace} ${key}: ${errors.map(({ valuePointer, detail }) => `${valuePointer} ${detail}`.trim()).join('; ')}`,
     ),
   ];
+}
+
+function valueChangesOf({ edited, change }: Preview): readonly string[] {
+  const { count = 0, emergency, altered = [], changes } = change?.links ?? {};
+  // Nodes of version 0.4.0 name only the keys.
+  const lines = changes?.map(linkChangeText) ?? altered;
+  return count === 0
+    ? []
+    : [
+        `${pluralize(count, 'value changes', 'values change')} in ${edited.path}${emergency === true ? ', without review' : ''}:`,
+        ...truncateList(lines, lines.length, count),
+      ];
 }
 
 function conditionOf({ revision }: EditedPolicy): { readonly ifNoneMatch: '*' } | { readonly ifMatch: string } {
@@ -95,10 +106,16 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
   const [reason, setReason] = useState('');
   const isEmergency = previews.some(({ change }) => change?.links?.emergency === true);
   const emergency = isEmergency ? reason.trim() : undefined;
+  const [typed, setTyped] = useState<ReadonlyMap<string, string>>(new Map());
+  const guarded = previews.flatMap(({ edited: { path }, change }) => (change?.links?.protected === true ? path : []));
+  const isReady = isValid && emergency !== '' && guarded.every((path) => typed.get(path) === path);
   const mutation = useMutation({
     mutationFn: async () => {
       // Entries and other policies may have changed since the preview. Counts alone do not matter: scans have a time limit.
-      const kindsOf = (some: readonly Preview[]): readonly string[] => some.flatMap(findingsOf).map((text) => text.replaceAll(/\d+/g, ''));
+      const kindsOf = (some: readonly Preview[]): readonly string[] => [
+        ...some.flatMap(findingsOf).map((text) => text.replaceAll(/\d+/g, '')),
+        ...some.flatMap(valueChangesOf),
+      ];
       const shown = new Set(kindsOf(previews));
       const all = await queries.query({ ...dryRuns, staleTime: 0 });
       if (all.some(({ error }) => error !== undefined)) return;
@@ -106,8 +123,8 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
       const lagging = new Set<string>();
       const saved: string[] = [];
       // A rule that moves between paths is added before it is removed.
-      for (const { edited: one, change } of all.toSorted((a, b) => (a.change?.weaker.length ?? 0) - (b.change?.weaker.length ?? 0))) {
-        const confirm = change?.links?.protected === true ? one.path : shown.size > 0;
+      for (const { edited: one } of all.toSorted((a, b) => (a.change?.weaker.length ?? 0) - (b.change?.weaker.length ?? 0))) {
+        const confirm = guarded.includes(one.path) ? one.path : shown.size > 0;
         const write = policies.put(one.path, one.policy, { ...conditionOf(one), confirm, emergency });
         const { data: made } = await (saved.length === 0 ? write : afterSteps(`Saved: ${saved.join(', ')}. ${one.path}:`, write));
         saved.push(one.path);
@@ -116,6 +133,7 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
         discard(one.path);
       }
       setReason('');
+      setTyped(new Map());
       void showAcknowledged(queries, keys.inherited());
       for (const queryKey of [['matrix'], ['requests']]) void queries.invalidateQueries({ queryKey });
       toast({ title: lagging.size === 0 ? 'Settings saved' : `Settings saved, but not in force yet in ${[...lagging].join(', ')}` });
@@ -125,13 +143,18 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
   const isConflict = isConfmanError(mutation.error, 'version-conflict');
   return {
     previews,
-    findings: previews.flatMap(findingsOf),
+    findings: previews.flatMap((one) => [...findingsOf(one), ...valueChangesOf(one)]),
     isPending: mutation.isPending,
-    isBlocked: !isValid || mutation.isPending || emergency === '',
+    isBlocked: !isReady || mutation.isPending,
+    guarded: guarded.map((path) => ({
+      path,
+      typed: typed.get(path) ?? '',
+      set: (name) => setTyped(new Map(typed).set(path, name.trim())),
+    })),
     emergency: isEmergency ? { reason, set: setReason } : null,
     error: isConflict
       ? new Error('Somebody else has just saved. Their changes are now shown with yours: check them, then save again.')
       : mutation.error,
-    save: () => (isValid && !mutation.isPending && emergency !== '' ? mutation.mutate() : undefined),
+    save: () => (isReady && !mutation.isPending ? mutation.mutate() : undefined),
   };
 }

@@ -24,6 +24,10 @@ test('creates a service from a pasted file, and its snippets work as copied', as
   expect(await api.entry(`${namespace}/prod`, 'ZIP')).toMatchObject({ type: 'text' });
   expect((await api.client.policies.get(`${namespace}/prod`)).data.inForce.label?.value).toBe('production');
 
+  await api.fill(`${namespace}-shared`, { BROKER: 'amqp://one' });
+  await api.client.policies.put(`${namespace}-shared`, { sharedWith: [namespace] });
+  await api.client.policies.put(`${namespace}/dev`, { inherits: [`${namespace}-shared`] });
+  for (const { url } of api.cluster.nodes) await api.keyAt(url, 'viewer');
   const copy = async (name: string): Promise<string> => {
     if (name !== 'credentials') await dialog.getByRole('tab', { name }).click();
     await dialog.getByRole('button', { name: `Copy ${name}` }).click();
@@ -34,10 +38,12 @@ test('creates a service from a pasted file, and its snippets work as copied', as
   const shell = async (script: string): Promise<string> =>
     (await promisify(execFile)('sh', ['-c', `${credentials}\n${script}`], options)).stdout;
   expect(await shell(`${await copy('confman run')} | grep ^POOL`)).toBe('POOL=5\n');
-  expect(await shell(await copy('curl'))).toContain('"value":"007"');
+  expect(await shell(await copy('curl'))).toMatch(/"value":"amqp:\/\/one".*"value":"007"/s);
   // In a checkout, the package is this module.
   const program = (await copy('Node.js client')).replace('@confman/client', './lib/client/node/index.ts');
-  expect(await shell(`node --import tsx --input-type=module <<'END'\n${program}\nEND`)).toBe('BETA true\nPOOL 5\nZIP 007\n');
+  expect(await shell(`node --import tsx --input-type=module <<'END'\n${program}\nEND`)).toBe(
+    'BROKER amqp://one\nBETA true\nPOOL 5\nZIP 007\n',
+  );
 });
 
 test('the first load of an entry list has less than 220 kB of gzipped JavaScript', async ({ as, api, namespace }, info) => {

@@ -34,7 +34,7 @@ test(
       await row.getByRole('button', { name: /^Actions/ }).click();
       await page.getByRole('menuitem', { name: /^Reset.* to inherited/ }).click();
       await table.dialog.getByRole('button', { name: 'Reset to inherited' }).click();
-      await expect(row).toContainText(`Inherited from${shared}`);
+      await expect(row).toContainText('from shared');
     };
     try {
       await page.goto(paths.newEntry(shared, 'broker'));
@@ -51,15 +51,13 @@ test(
         await settings.unsaved.getByRole('button', { name: 'Save' }).click();
         await expect(settings.unsaved).toBeHidden();
         await page.goto(paths.namespace(one));
-        await expect(row).toContainText('Overrides');
+        await expect(row).toContainText('overrides shared');
         await reset();
       }
       expect(new Set(seen.flat())).toEqual(new Set([BROKER]));
 
       await page.goto(paths.service(`${namespace}/web`));
-      await row.getByRole('button', { name: 'Override broker in prod' }).click();
-      await page.getByLabel('New value of broker in prod').fill('amqp://mine');
-      await page.keyboard.press('Enter');
+      await table.edit('broker in prod', 'amqp://mine');
       await table.review.click();
       await table.save.click();
       await expect.poll(() => seen.map((values) => values.at(-1))).toEqual([BROKER, BROKER, 'amqp://mine']);
@@ -100,7 +98,7 @@ test('renames a consumer with its link, but no source', async ({ as, api, namesp
   await rename(before);
   await expect(dialog).toContainText('port');
   await dialog.getByRole('button', { name: /^Rename/ }).click();
-  await expect(page.getByRole('row', { name: /broker/ })).toContainText('Inherited from');
+  await expect(page.getByRole('row', { name: /broker/ })).toContainText('from shared');
   await expect(page.getByRole('heading', { level: 1 })).toHaveText(after);
   expect((await inheritance.reach(shared, { consistency: 'linearizable' })).data.consumers).toMatchObject([{ namespace: after }]);
 });
@@ -117,8 +115,10 @@ test('masks what only the source marks as secret, and does not copy it into an o
     await expect(page.getByRole('button', { name: /^Show the value of/ })).toHaveCount(2);
     await expect(page.getByRole('table')).not.toContainText('Marker');
   }
-  await page.getByRole('button', { name: 'Override pin' }).click();
-  const { dialog, review, save } = new ServicePage(page);
+  const table = new ServicePage(page);
+  const { dialog, review, save } = table;
+  await page.getByRole('button', { name: 'Show the value of pin' }).click();
+  await table.cell('pin').click();
   await expect(page.getByLabel('New value of pin')).toHaveValue('');
   await page.keyboard.type('own');
   await page.keyboard.press('Enter');
@@ -134,7 +134,7 @@ test('masks what only the source marks as secret, and does not copy it into an o
     .getByRole('button', { name: /^Actions/ })
     .click();
   await page.getByRole('menuitem', { name: 'Reset to inherited' }).click();
-  await expect(dialog).toContainText('pin then inherits');
+  await expect(dialog).toContainText(`Then inherited from ${shared}`);
   await expect(dialog).not.toContainText('Marker');
 });
 
@@ -162,7 +162,7 @@ test.describe('while the inherited values cannot be read', () => {
       await expect(row).toContainText('Unknown');
       await expect(row).not.toContainText('Missing');
       await page.unroute(/\/inherited/);
-      await expect(row).toContainText(`Inherited from${shared}`);
+      await expect(row).toContainText('from shared');
       await expect(notice).toHaveCount(0);
     });
 });

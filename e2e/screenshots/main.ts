@@ -32,7 +32,7 @@ async function take(browser: Browser, cluster: Cluster, { name, path, loaded, pr
   await page.getByText('live', { exact: true }).first().waitFor();
   await page.getByText(loaded).first().waitFor();
   // Inherited cells arrive after their table.
-  if (/^(?:service|entries|new-key|review)-/.test(name)) await page.getByText('Inherited from').first().waitFor({ state: 'attached' });
+  if (/^(?:service|entries|new-key|review)-/.test(name)) await page.getByText('from shared').first().waitFor({ state: 'attached' });
   await prepare?.(page, new Api(cluster));
   await page.evaluate(() => document.fonts.ready);
   const { length } = await page.screenshot({ path: join(ROOT, 'docs', 'screenshots', `${name}.png`), animations: 'disabled' });

@@ -40,18 +40,27 @@ const YAML_SYNTAX = /^(?:[-?:] |[#'"&*!|>[{])|\s#|: /;
 const AS_SOURCE = 'the entry has the type yaml, so this string is stored as YAML source';
 const NULL_AS_TEXT = 'null is stored as an empty value, because the entry is text';
 
-/** Compares imported entries with the existing ones. If a key occurs twice, the last one counts, as in programs that read such files. */
+/**
+ * Compares imported entries with the existing ones. If a key occurs twice, the last one counts, as in programs that read such files.
+ *
+ * @param inherited what the sources offer. Overriding one of these is a change, and an equal value is left inherited
+ */
 export async function planImport(
   wanted: readonly ParsedEntry[],
   existing: readonly Entry[],
   options: PlanOptions = {},
+  inherited: readonly Entry[] = [],
 ): Promise<readonly ImportRow[]> {
+  const offered = new Map(inherited.map((entry) => [entry.key, entry]));
   const known = new Map(existing.map((entry) => [entry.key, entry]));
   const last = new Map(wanted.map((entry) => [entry.key, entry]));
   const rows: ImportRow[] = [];
   for (const entry of wanted) {
     const counted = last.get(entry.key) === entry ? entry : { ...entry, fault: 'it occurs more than once: the last one counts' };
-    rows.push(await planEntry(counted, known.get(entry.key) ?? null, options));
+    const replaced = offered.get(entry.key) ?? null;
+    const row = await planEntry(counted, known.get(entry.key) ?? null, options, replaced);
+    const isEqual = replaced?.value === row.wanted.value && replaced.type === row.wanted.type;
+    rows.push(replaced !== null && row.kind === 'added' ? { ...row, kind: isEqual ? 'equal' : 'changed' } : row);
   }
   return rows;
 }

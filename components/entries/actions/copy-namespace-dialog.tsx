@@ -26,6 +26,8 @@ import { reachText } from '../../../lib/contract/reach-text.ts';
 import { LATEST, type Reader } from '../../shell/queries/reader.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 import type { AnswerMeta } from '../../../lib/client/types.ts';
+import { isConfmanError } from '../../../lib/client/errors.ts';
+import type { Policy } from '../../../lib/contract/schemas/policies.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
 
 const IS_SOURCE = 'Other namespaces inherit from this one, so it cannot be renamed. Duplicate it, and link them to the copy.';
@@ -91,16 +93,12 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
 
   const prepare = async (report: (done: string) => void): Promise<void> => {
     if (!administers || data === undefined) return;
-    const { data: record, meta } = await namespaces.put(target, { description: data.about.description, owner: data.about.owner });
-    wrote(meta, { namespace: target, revisions: [], record });
-    report(`Created ${target}.`);
     // Patterns that the target does not inherit become part of its own policy.
     const [source, destination] = [policyOf(namespace), policyOf(target)];
     const lost = (list: 'own' | 'secret' | 'restricted'): string[] =>
       (source[list] ?? []).filter(({ from }) => !(destination[list] ?? []).some((kept) => kept.from === from)).map(({ value }) => value);
     const carried = rename ? data.policy.own?.policy : null;
-    if (!carried && lost('own').length + lost('secret').length + lost('restricted').length === 0) return;
-    await updatePolicy(reader, target, (policy) => ({
+    const merged = (policy: Policy): Policy => ({
       ...carried,
       // The target's own policy may already protect namespaces below it.
       ...policy,
@@ -110,7 +108,13 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       own: [...new Set([...(policy.own ?? []), ...lost('own')])],
       secret: [...new Set([...(policy.secret ?? []), ...lost('secret')])],
       restricted: lost('restricted').length === 0 ? policy.restricted : [...new Set([...(policy.restricted ?? []), ...lost('restricted')])],
-    }));
+    });
+    if (carried?.inherits !== undefined) await validateLinks(reader, target, merged);
+    const { data: record, meta } = await namespaces.put(target, { description: data.about.description, owner: data.about.owner });
+    wrote(meta, { namespace: target, revisions: [], record });
+    report(`Created ${target}.`);
+    if (!carried && lost('own').length + lost('secret').length + lost('restricted').length === 0) return;
+    await updatePolicy(reader, target, merged);
     report('Copied its settings.');
     await showAcknowledged(queries, keys.policies());
   };
@@ -120,7 +124,7 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
   };
   return (
     <Review
-      {...(rename ? renameTexts(namespace, target) : duplicateTexts(namespace, target))}
+      {...(rename ? renameTexts(namespace, target) : duplicateTexts(namespace, target, listed.get(namespace)?.inherits !== undefined))}
       {...(rename ? { deletes: namespace, finish } : {})}
       edits={edits}
       ready={data !== undefined && fault === null && (administers || edits.length > 0)}
@@ -139,6 +143,13 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       {notice}
     </Review>
   );
+}
+
+/** A refused link must not leave an empty namespace. With `strict-namespaces`, that the target is absent is the last objection. */
+async function validateLinks(reader: Reader, target: string, update: (policy: Policy) => Policy): Promise<void> {
+  await updatePolicy(reader, target, update, { dryRun: true }).catch((error: unknown) => {
+    if (!isConfmanError(error, 'link-conflict') || !error.message.includes(`no namespace ${target}:`)) throw error;
+  });
 }
 
 /** An attempt that has stopped before the first entry leaves an empty copy, with which the next one continues. */
@@ -163,7 +174,7 @@ async function deleteSource(reader: Reader, namespace: string): Promise<AnswerMe
     return null;
   }
   if ((await policies.get(namespace, LATEST)).data.own?.policy?.inherits !== undefined)
-    await updatePolicy(reader, namespace, (policy) => ({ ...policy, inherits: undefined }));
+    await updatePolicy(reader, namespace, (policy) => ({ ...policy, inherits: undefined }), { confirm: namespace });
   return (await namespaces.delete(namespace, { confirm: namespace })).meta;
 }
 
@@ -177,10 +188,10 @@ function renameTexts(from: string, to: string): Record<'title' | 'lead' | 'messa
   };
 }
 
-function duplicateTexts(from: string, to: string): Record<'title' | 'lead' | 'message' | 'submit' | 'done', string> {
+function duplicateTexts(from: string, to: string, isLinked: boolean): Record<'title' | 'lead' | 'message' | 'submit' | 'done', string> {
   return {
     title: `Duplicate ${from}`,
-    lead: 'Copies every entry into a new namespace.',
+    lead: `Copies every entry into a new namespace.${isLinked ? ' The copy inherits nothing.' : ''}`,
     message: `Duplicated from ${from}`,
     submit: 'Duplicate',
     done: `${to} created`,

@@ -3,7 +3,8 @@
 import type { ReactElement } from 'react';
 import { useState } from 'react';
 import { Review } from '../review/review.tsx';
-import type { Edit } from '../../../lib/changes/edit.ts';
+import { type Edit, editId } from '../../../lib/changes/edit.ts';
+import { useInheritedIn } from '../../inheritance/inherited.tsx';
 import { EnvironmentBadge } from '../../policies/environment.tsx';
 import { leafOf } from '../../../lib/changes/stages.ts';
 import { Field, NativeSelect, TextArea, TextInput } from '../../ui/field.tsx';
@@ -30,7 +31,9 @@ export function NewKey({
   const [first = ''] = targets;
   const valueIn = (namespace: string): string => values.get(namespace) || (values.get(first) ?? '');
   const suggestions = new Set(targets.map((namespace) => suggestType(valueIn(namespace))));
-  const suggested = suggestions.size === 1 ? suggestType(valueIn(first)) : 'text';
+  const { entries } = useInheritedIn(environments);
+  const [inherited] = targets.flatMap((namespace) => entries.get(editId({ namespace, key })) ?? []);
+  const suggested = inherited?.type ?? (suggestions.size === 1 ? suggestType(valueIn(first)) : 'text');
   const type = chosenType || suggested;
   const edits = isKey(key)
     ? targets.map((namespace): Edit => ({

@@ -1,6 +1,6 @@
 'use client';
 
-import { useQuery } from '@tanstack/react-query';
+import { useQueries } from '@tanstack/react-query';
 import { useSearchParams } from 'next/navigation';
 import type { ReactElement, ReactNode } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
@@ -24,6 +24,7 @@ import { formatBareToken, parseToken } from '../../../lib/contract/token.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import { rolloutQuery } from '../../rollouts/queries.ts';
 import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
+import { useLayers } from '../../policies/environment.tsx';
 import { readersQuery } from './queries.ts';
 import { useClients } from './clients-link.tsx';
 import { NamespaceHeader } from '../namespace-header.tsx';
@@ -33,14 +34,24 @@ const TONES = { has: 'ok', told: 'neutral', behind: 'warn', stalled: 'bad', wait
 
 const CANDIDATES_MAX = 1000;
 
-/** Returns, by the name of each client that runs the candidate of a rollout, the number of its change request. */
-function useCandidates(namespace: string, key: string | undefined): ReadonlyMap<string, number> {
-  const request = useOpenRequests().find((one) => one.namespace === namespace && isActive(one.rollout?.state));
-  const number = request?.number ?? 0;
-  const enabled = request !== undefined && (key === undefined || request.keys?.includes(key) === true);
-  const { data } = useQuery({ ...rolloutQuery(useConsole().reader, { namespace, number }, CANDIDATES_MAX), enabled });
-  const running = data?.data.instances.filter(({ status }) => enabled && (status === 'accepted' || status === 'applying'));
-  return new Map(running?.map(({ name }) => [name, number]));
+/** Returns, by the name of each client that runs the candidate of a rollout here or in a source, the name of its change request. */
+function useCandidates(namespace: string, key: string | undefined): ReadonlyMap<string, string> {
+  const { reader } = useConsole();
+  const layers = useLayers([namespace]);
+  const requests = useOpenRequests().filter(
+    (one) => layers.includes(one.namespace) && isActive(one.rollout?.state) && (key === undefined || one.keys?.includes(key) === true),
+  );
+  const rollouts = useQueries({ queries: requests.map((request) => rolloutQuery(reader, request, CANDIDATES_MAX)) });
+  return new Map(
+    requests.flatMap((request, at) => {
+      const isOwn = request.namespace === namespace;
+      // A source lists the instances of all its consumers, with services such as `web@shop/prod`, or a hash after a long name.
+      const isHere = (service = ''): boolean => isOwn || service.endsWith(`@${namespace}`) || /@[\da-f]{12}$/.test(service);
+      return (rollouts[at]?.data?.data.instances ?? [])
+        .filter(({ status, service }) => (status === 'accepted' || status === 'applying') && isHere(service))
+        .map(({ name }) => [name, `${isOwn ? '' : `${request.namespace} `}#${request.number}`] as const);
+    }),
+  );
 }
 
 /** Page with the clients of a namespace, or of one of its keys: what each runs, and since when. */
@@ -106,7 +117,7 @@ export function ClientsPage({ namespace, requestsBar }: { readonly namespace: st
   );
 }
 
-function ClientRow({ row, candidate }: { readonly row: ReaderRow; readonly candidate: number | undefined }): ReactElement {
+function ClientRow({ row, candidate }: { readonly row: ReaderRow; readonly candidate: string | undefined }): ReactElement {
   const { name, revision, has, since, reportedAt, connected, condition, failure } = row;
   const state = row.stalled ? 'stalled' : (row.state ?? 'told');
   return (
@@ -116,7 +127,7 @@ function ClientRow({ row, candidate }: { readonly row: ReaderRow; readonly candi
         {row.lockedOut === true ? (
           <Badge tone="bad">{LOCKED_OUT_LABEL}</Badge>
         ) : candidate !== undefined && condition === undefined && !row.stalled ? (
-          <Badge tone="accent">Running the candidate of #{candidate}</Badge>
+          <Badge tone="accent">Running the candidate of {candidate}</Badge>
         ) : (
           <Badge tone={TONES[condition ?? state]}>
             {condition === undefined ? CLIENT_STATE_LABELS[state] : CONDITION_LABELS[condition]}
@@ -130,7 +141,7 @@ function ClientRow({ row, candidate }: { readonly row: ReaderRow; readonly candi
           : has === null
             ? 'Unknown'
             : `Version ${formatBareToken(parseToken(has))}`}
-        {candidate === undefined ? null : ` with the changes of #${candidate}`}
+        {candidate === undefined ? null : ` with the changes of ${candidate}`}
       </Td>
       <Td>{since === null ? null : <Ago time={since} />}</Td>
       <Td>{reportedAt === null ? 'Does not report' : <Ago time={reportedAt} />}</Td>

@@ -27,14 +27,15 @@ export function snippetsOf({
     run: `${command} run ${reading} -- env`,
     render: `${command} render ${reading} app.liquid:app.conf`,
     agent: `${command} agent ${reading}`,
-    curl: `curl -H "Authorization: Bearer $CONFMAN_KEY"${skipsRestricted ? ' -H "X-Confman-Restricted: omit"' : ''} \\\n  "$CONFMAN_ENDPOINT${withNamesInQuery(`${namespacePath(namespace)}/config`)}"`,
+    curl: `curl -H "Authorization: Bearer $CONFMAN_KEY"${skipsRestricted ? ' -H "X-Confman-Restricted: omit"' : ''} \\\n  "$CONFMAN_ENDPOINT${withNamesInQuery(`${namespacePath(namespace)}/resolved`)}"`,
     client: `import { createNodeClient } from '@confman/client';
 
 const { client, close } = createNodeClient({
   endpoints: [process.env.CONFMAN_ENDPOINT],
   key: process.env.CONFMAN_KEY,
 });
-for await (const { key, value } of client.config.list('${namespace}'${skipsRestricted ? ", { restricted: 'omit' }" : ''})) console.log(key, value);
+const view = await client.subscribe('${namespace}'${skipsRestricted ? ", { restricted: 'omit' }" : ''});
+for (const [key, { value }] of view.snapshot().entries) console.log(key, value);
 await close();`,
   };
 }

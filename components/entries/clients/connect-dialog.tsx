@@ -37,7 +37,7 @@ const TAB_HINTS = {
   render: 'Writes app.conf from your Liquid template, and again when its entries change.',
   agent:
     'Serves the entries on 127.0.0.1:8500 to any language, also to Consul libraries. The code below gets every change, and joins rollouts.',
-  curl: 'Returns the entries as JSON.',
+  curl: 'Returns all values as JSON, inherited ones too.',
   client: 'Install @confman/client (npm run package builds it), save this as app.mjs, and run node app.mjs.',
 } as const;
 

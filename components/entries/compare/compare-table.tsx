@@ -10,11 +10,12 @@ import { cx } from '../../ui/cx.ts';
 import { tableStyle } from '../../ui/table.tsx';
 import { useRowKeys } from '../../ui/row-keys.ts';
 import { SelectCell, VirtualTable } from '../../ui/virtual-table.tsx';
-import type { ComparedRow } from '../../../lib/changes/promotion.ts';
+import { type ComparedRow, isPromotable } from '../../../lib/changes/promotion.ts';
 import type { Sides } from './sides.ts';
 import { isMeantByAll, stateText } from './sides.ts';
 import { StateTag } from './state-tag.tsx';
 import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
+import { Origin } from '../../inheritance/origin.tsx';
 import { renamedHint } from './strings.ts';
 
 const ROW_PX = 36;
@@ -44,7 +45,7 @@ export function CompareTable({ sides, rows, chosen, onChoose, onOpen }: CompareT
     anchor.current = index;
     const between = rows.slice(Math.min(start, index), Math.max(start, index) + 1);
     onChoose(
-      between.filter((row) => row.state !== 'same').map(({ key }) => key),
+      between.filter(isPromotable).map(({ key }) => key),
       on,
     );
   };
@@ -113,7 +114,7 @@ export function CompareTable({ sides, rows, chosen, onChoose, onOpen }: CompareT
   );
 }
 
-/** Checkbox that selects all visible differences. Between namespaces it leaves out deletions, secrets and environment-specific keys. */
+/** Checkbox that selects all visible differences. Between namespaces it leaves out deletions, secrets, inherited and environment-specific keys. */
 function ChooseAll({
   sides,
   rows,
@@ -167,7 +168,7 @@ function Line({ row, sides, index, chosen, tabIndex, onFocus, onChoose, onOpen }
         <SelectCell
           label={`Select ${row.key}`}
           checked={chosen}
-          disabled={row.state === 'same'}
+          disabled={!isPromotable(row)}
           tabIndex={tabIndex}
           onFocus={onFocus}
           onChange={(on, range) => onChoose(index, on, range)}
@@ -186,12 +187,16 @@ function Line({ row, sides, index, chosen, tabIndex, onFocus, onChoose, onOpen }
           {row.key}
         </button>
       </td>
-      <td className={cx(cell, 'max-md:hidden')}>
-        <Value side={row.left} secret={row.secret} />
-      </td>
-      <td className={cx(cell, 'max-md:hidden')}>
-        <Value side={row.right} secret={row.secret} />
-      </td>
+      {[row.left, row.right].map((side, at) => (
+        <td key={at} className={cx(cell, 'max-md:hidden')}>
+          <span className="flex items-center justify-between gap-3">
+            <Value side={side} secret={row.secret} />
+            {side?.origin === undefined ? null : (
+              <Origin consumer={at === 0 ? sides.from : sides.to} entry={{ namespace: side.origin, key: row.key }} tabIndex={tabIndex} />
+            )}
+          </span>
+        </td>
+      ))}
       <td className={cell} title={row.renamed === null ? undefined : renamedHint(row.renamed)}>
         <StateTag row={row} sides={sides} />
       </td>

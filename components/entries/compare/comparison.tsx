@@ -8,7 +8,7 @@ import { useDebouncedAddress } from '../../shell/navigation/use-debounced-addres
 import { useMay } from '../../shell/permissions.ts';
 import { CompareTable } from './compare-table.tsx';
 import type { ComparedRow } from '../../../lib/changes/promotion.ts';
-import { countStates, isDifference } from '../../../lib/changes/promotion.ts';
+import { countStates, isDifference, isPromotable, skipReason } from '../../../lib/changes/promotion.ts';
 import type { Sides } from './sides.ts';
 import { promotionOf } from './sides.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
@@ -16,6 +16,7 @@ import { Button } from '../../ui/button.tsx';
 import { NativeSelect, TextInput } from '../../ui/field.tsx';
 import { lazyPart } from '../../ui/lazy-part.ts';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
+import { usePolicies } from '../../policies/environment.tsx';
 import { MissingKey } from '../missing-key.tsx';
 import { VersionLine } from '../version-line.tsx';
 import { promoteLabel } from './strings.ts';
@@ -46,6 +47,7 @@ export interface ComparisonProps {
 export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactElement {
   const { to } = sides;
   const { rows, notices, failed, read } = useComparison(sides, at);
+  const isLinked = usePolicies().get(to)?.inherits !== undefined;
   const writes = useMay('editor', to);
   const [filter, setFilter] = useState(view.filter);
   const wanted = useDeferredValue(filter.trim().toLowerCase());
@@ -60,7 +62,7 @@ export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactE
   const times = sides.kind === 'times';
   // An earlier state of a namespace is restored completely, unless the reader selects some keys.
   const whole = times && chosen.size === 0;
-  const picked = useMemo(() => (rows ?? []).filter((row) => (whole || chosen.has(row.key)) && row.state !== 'same'), [rows, chosen, whole]);
+  const picked = useMemo(() => (rows ?? []).filter((row) => (whole || chosen.has(row.key)) && isPromotable(row)), [rows, chosen, whole]);
   const choose = (keys: readonly string[], on: boolean): void =>
     setChosen((before) => {
       const next = new Set(before);
@@ -108,6 +110,11 @@ export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactE
         )}
       </div>
       {notices}
+      {times && isLinked ? (
+        <p className="border-b px-4 py-1.5 text-xs text-ink-soft">
+          Only the values set here are compared and restored. Inherited ones have their history in their sources.
+        </p>
+      ) : null}
       {rows === null ? (
         failed ? null : (
           <SkeletonLines lines={10} className="p-4" />
@@ -158,7 +165,7 @@ function OpenKey({ sides, row, onPromote, onClose }: OpenKeyProps): ReactElement
         sides={sides}
         row={row}
         renderMissing={(namespace) => <MissingKey namespace={namespace} entryKey={row.key} />}
-        onBring={onPromote === null || row.state === 'same' ? null : promote}
+        onBring={onPromote === null || !isPromotable(row) ? null : promote}
         onClose={onClose}
       />
     </Suspense>
@@ -167,12 +174,16 @@ function OpenKey({ sides, row, onPromote, onClose }: OpenKeyProps): ReactElement
 
 function Summary({ rows, chosen }: { readonly rows: readonly ComparedRow[]; readonly chosen: ReadonlySet<string> | null }): ReactElement {
   const secrets = rows.filter((row) => row.secret && isDifference(row) && chosen?.has(row.key) === false).length;
+  const inherited = rows.filter((row) => skipReason(row) === 'inherited' && !row.secret && chosen?.has(row.key) === false).length;
   const { own } = countStates(rows);
   return (
     <output className="tnum text-xs text-ink-faint">
       {differencesText(rows.filter(isDifference).length)}
       {own === 0 ? null : ` · ${formatNumber(own)} environment-specific`}
       {` · ${pluralize(rows.length, 'entry', 'entries')}`}
+      {inherited === 0 ? null : (
+        <span title="Select all skips values that either side inherits.">{` · ${formatNumber(inherited)} inherited, not selected`}</span>
+      )}
       {secrets === 0 ? null : (
         <span
           className="font-medium text-warn"

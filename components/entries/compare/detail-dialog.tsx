@@ -123,15 +123,17 @@ function Side({
       ) : (
         <>
           <span className="text-ink-soft">
-            changed by {side.updatedBy} <Ago time={side.updatedAt} />
+            {side.origin === undefined ? null : `from ${side.origin} · `}changed by {side.updatedBy} <Ago time={side.updatedAt} />
           </span>
           <span className="flex gap-2">
             <Link href={paths.entry(namespace, entryKey)} className={buttonStyle({ size: 'sm' })}>
               Open entry
             </Link>
-            <Link href={paths.history(namespace, entryKey)} className={buttonStyle({ size: 'sm', look: 'quiet' })}>
-              History
-            </Link>
+            {side.origin === undefined ? (
+              <Link href={paths.history(namespace, entryKey)} className={buttonStyle({ size: 'sm', look: 'quiet' })}>
+                History
+              </Link>
+            ) : null}
           </span>
         </>
       )}

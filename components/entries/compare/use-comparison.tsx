@@ -4,19 +4,21 @@ import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useMemo } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
-import { ReadNotices } from '../../shell/reads/read-notices.tsx';
+import { ReadNotices, type ReadNoticesProps } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
 import type { ComparedRow } from '../../../lib/changes/promotion.ts';
 import { comparedRows } from '../../../lib/changes/promotion.ts';
 import type { Sides } from './sides.ts';
-import { useEnvironment } from '../../policies/environment.tsx';
+import { useEnvironment, usePolicies } from '../../policies/environment.tsx';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { AnswerMeta } from '../../../lib/client/types.ts';
-import { compareEntries } from '../../../lib/changes/compare.ts';
-import type { Entry } from '../../../lib/contract/model.ts';
+import { type ComparedEntry, compareEntries } from '../../../lib/changes/compare.ts';
+import { resolvedEntries } from '../../../lib/changes/resolved-entries.ts';
+import { useMayRead } from '../../inheritance/origin.tsx';
+import { POLL_MS, inheritedQuery } from '../../inheritance/queries.ts';
 import { wholeQuery } from '../queries/compare.ts';
 
-const NONE: readonly Entry[] = [];
+const NONE: readonly ComparedEntry[] = [];
 
 export interface ComparisonState {
   /** Rows of the comparison; null until both sides are loaded. */
@@ -28,17 +30,36 @@ export interface ComparisonState {
   readonly read: AnswerMeta | undefined;
 }
 
+interface Side extends Pick<ReadNoticesProps, 'state' | 'queryKey'> {
+  readonly entries: readonly ComparedEntry[] | undefined;
+  readonly data: { readonly meta: AnswerMeta } | undefined;
+  readonly error: Error | null;
+}
+
+/** Reads what programs get, all layers at once. A restore concerns own entries only. */
+function useSide(namespace: string, at: string | null, times: boolean): Side {
+  const { reader } = useConsole();
+  const [sources = [], mayRead] = [usePolicies().get(namespace)?.inherits, useMayRead()];
+  const resolves = !times && sources.length > 0;
+  const [ownOptions, layerOptions] = [wholeQuery(reader, namespace, at), inheritedQuery(reader, namespace, sources, 'layers')];
+  const own = useQuery({ ...ownOptions, enabled: !resolves });
+  const layers = useQuery({ ...layerOptions, enabled: resolves, ...(sources.every(mayRead) ? {} : { refetchInterval: POLL_MS }) });
+  const list = layers.data?.data;
+  const resolved = useMemo(
+    () => list && resolvedEntries(namespace, { sources: list.sources ?? [], entries: list.items }),
+    [namespace, list],
+  );
+  const [query, { queryKey }] = resolves ? [layers, layerOptions] : [own, ownOptions];
+  return { entries: resolves ? resolved : own.data?.data, state: readState(query, null), queryKey, data: query.data, error: query.error };
+}
+
 /** Compares both sides key by key, and updates the result when one of them changes. */
 export function useComparison({ kind, from, to }: Sides, at: string | null): ComparisonState {
-  const { reader } = useConsole();
-
-  const options = [wholeQuery(reader, from, at), wholeQuery(reader, to)] as const;
-  const left = useQuery(options[0]);
-  const right = useQuery(options[1]);
+  const times = kind === 'times';
+  const [left, right] = [useSide(from, at, times), useSide(to, null, times)];
   const fromPolicy = useEnvironment(from);
   const toPolicy = useEnvironment(to);
-  const times = kind === 'times';
-  const compare = (before: readonly Entry[], after: readonly Entry[]): readonly ComparedRow[] =>
+  const compare = (before: readonly ComparedEntry[], after: readonly ComparedEntry[]): readonly ComparedRow[] =>
     comparedRows(
       compareEntries(before, after),
       times ? { ...fromPolicy, own: [] } : fromPolicy,
@@ -46,28 +67,20 @@ export function useComparison({ kind, from, to }: Sides, at: string | null): Com
     );
   // A namespace that did not exist at one of the two times had no entries then.
   const isEmpty = (error: unknown): boolean => times && isConfmanError(error, 'namespace-not-found');
-  const entries = [left, right].map(({ data, error }) => (isEmpty(error) ? NONE : data?.data));
-  const [before, after] = entries;
+  const [before, after] = [left, right].map(({ entries, error }) => (isEmpty(error) ? NONE : entries));
   const rows = useMemo(
     () => (before === undefined || after === undefined ? null : compare(before, after)),
     // oxlint-disable-next-line react/exhaustive-deps -- `compare` changes only with the policies
     [before, after, fromPolicy, toPolicy, times],
   );
-  const states = [left, right]
-    .map((query, side) => ({
-      state: readState(query, null),
-      queryKey: options[side]?.queryKey ?? [],
-      data: query.data,
-      error: query.error,
-    }))
-    .filter(({ state, error }) => (state.waiting !== null || state.failure !== null) && !isEmpty(error));
+  const states = [left, right].filter(({ state, error }) => (state.waiting !== null || state.failure !== null) && !isEmpty(error));
   return {
     rows,
     notices:
       states.length === 0 ? null : (
         <div className="flex flex-col gap-2 px-4 py-3">
-          {states.map(({ error: _error, ...each }) => (
-            <ReadNotices key={each.queryKey.join(' ')} {...each} />
+          {states.map(({ state, queryKey, data }) => (
+            <ReadNotices key={queryKey.join(' ')} state={state} queryKey={queryKey} data={data} />
           ))}
         </div>
       ),

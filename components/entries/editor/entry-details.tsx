@@ -9,7 +9,7 @@ import { useOwnWrite } from '../review/use-own-write.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { useMay } from '../../shell/permissions.ts';
 import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
-import { storedOf } from '../../../lib/changes/edit.ts';
+import { editId, storedOf } from '../../../lib/changes/edit.ts';
 import { EnvironmentBadge, useNeedsApproval } from '../../policies/environment.tsx';
 import { environmentsOf, leafOf, serviceOf } from '../../../lib/changes/stages.ts';
 import { ReadersCount } from '../clients/readers-count.tsx';
@@ -26,6 +26,8 @@ import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { entryQuery } from '../queries/entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
+import { useInheritedIn } from '../../inheritance/inherited.tsx';
+import { Origin } from '../../inheritance/origin.tsx';
 import { useClients } from '../clients/clients-link.tsx';
 
 const ROWS_MAX = 5;
@@ -120,7 +122,7 @@ function DescriptionPanel({ entry }: Props): ReactElement {
   );
 }
 
-function OtherEnvironments({ entry }: Props): ReactElement | null {
+export function OtherEnvironments({ entry }: { readonly entry: Pick<Entry, 'namespace' | 'key'> }): ReactElement | null {
   const service = serviceOf(entry.namespace);
   const others = environmentsOf(service, useNamespaceNames() ?? []).filter((name) => name !== entry.namespace);
   if (service === '' || others.length === 0) return null;
@@ -142,13 +144,25 @@ function OtherEnvironments({ entry }: Props): ReactElement | null {
 function OtherValue({ namespace, entryKey }: { readonly namespace: string; readonly entryKey: string }): ReactElement {
   const { reader } = useConsole();
   const { data, error } = useQuery(entryQuery(reader, namespace, entryKey));
+  const { entries, unknown } = useInheritedIn([namespace]);
+  const isOwn = !isConfmanError(error, 'entry-not-found');
+  const inherited = isOwn ? undefined : entries.get(editId({ namespace, key: entryKey }));
   return (
     <li>
       <Link href={paths.entry(namespace, entryKey)} className={ROW}>
         <span className="w-24 shrink-0 truncate font-medium">{leafOf(namespace)}</span>
         <span className="min-w-0 flex-1">
-          {isConfmanError(error, 'entry-not-found') ? <Badge tone="warn">Missing</Badge> : data && <RevisionValue revision={data.data} />}
+          {isOwn ? (
+            data && <RevisionValue revision={data.data} />
+          ) : inherited !== undefined ? (
+            <RevisionValue revision={{ ...inherited, namespace, value: inherited.value ?? null }} isSecret={inherited.secret} />
+          ) : unknown.length > 0 ? (
+            <Badge>Unknown</Badge>
+          ) : (
+            <Badge tone="warn">Missing</Badge>
+          )}
         </span>
+        {inherited === undefined ? null : <Origin consumer={namespace} entry={inherited} tabIndex={null} />}
         <EnvironmentBadge namespace={namespace} />
       </Link>
     </li>

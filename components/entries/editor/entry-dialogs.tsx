@@ -2,7 +2,7 @@
 
 import { useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
-import { Suspense, useEffect, useRef, useState } from 'react';
+import { Suspense, useEffect, useMemo, useRef, useState } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import type { Saved, SaveRequest, Saving } from './use-save.ts';
 import type { Base, Draft, DraftAction } from './draft.ts';
@@ -11,6 +11,7 @@ import { paths } from '../../shell/paths.ts';
 import { lazyPart } from '../../ui/lazy-part.ts';
 import { toast } from '../../ui/toast.ts';
 import type { Entry, EntryType } from '../../../lib/contract/model.ts';
+import { useResolution } from '../../inheritance/use-resolution.ts';
 import { useRolloutPreviews } from '../../rollouts/use-rollout-previews.ts';
 
 const ReviewDialog = lazyPart(async () => (await import('../review/review-dialog.tsx')).ReviewDialog);
@@ -40,6 +41,11 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
   usePreloadedDialogs(session.role !== 'viewer');
   const asRollout = useRef<SaveRequest['rollout']>(undefined);
   const rollouts = useRolloutPreviews(open === 'review' ? [namespace] : []);
+  const edits = useMemo(
+    () => (open === 'review' ? [{ namespace, key: entryKey, before: draft.base, after: draft }] : []),
+    [open, namespace, entryKey, draft],
+  );
+  const resolution = useResolution(edits);
   const asDraft = useRef(false);
   const [message, setMessage] = useState('');
   // If somebody else has saved first, the merge opens instead of any other dialog.
@@ -101,7 +107,8 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
       {merging === null && open === 'review' ? (
         <ReviewDialog
           title={draft.base === null ? 'Review new entry' : 'Review changes'}
-          edits={[{ namespace, key: entryKey, before: draft.base, after: draft }]}
+          edits={edits}
+          resolution={resolution}
           notices={failed ? <SaveFailure outcome={outcome} type={draft.type} role={session.role} onRetry={saveDraft} /> : null}
           submit="Save"
           ready

@@ -1,7 +1,7 @@
 'use client';
 
 import type { ReactElement, ReactNode } from 'react';
-import { useMemo, useState } from 'react';
+import { useEffect, useMemo, useState } from 'react';
 import { TYPE_LABELS } from '../strings.ts';
 import { useSchemaFault } from './schema-hint.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';
@@ -11,7 +11,7 @@ import { useMay } from '../../shell/permissions.ts';
 import type { Saved } from './use-save.ts';
 import { useSave } from './use-save.ts';
 import { Secret } from '../../policies/secret-masking.tsx';
-import type { Draft } from './draft.ts';
+import type { Draft, DraftAction } from './draft.ts';
 import { isDirty } from './draft.ts';
 import { EditorCard } from './editor-card.tsx';
 import type { Seen } from './changed-since.ts';
@@ -27,6 +27,8 @@ import type { OpenDialog } from './entry-dialogs.tsx';
 import { baseOf, EntryDialogs } from './entry-dialogs.tsx';
 import { useRolloutPreviews } from '../../rollouts/use-rollout-previews.ts';
 import { OutageNotice } from '../../shell/writes/outage-notice.tsx';
+import { editId } from '../../../lib/changes/edit.ts';
+import { useInheritedIn } from '../../inheritance/inherited.tsx';
 import { RolloutNotices } from '../../rollouts/rollout-notice.tsx';
 
 export interface EntryEditorProps {
@@ -55,6 +57,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
   const base = useMemo(() => baseOf(entry), [entry]);
   const name = `confman_draft_${clusterId}_${JSON.stringify([namespace, base === null ? '' : entryKey])}`;
   const { draft, act, restored, hasOthers, showOther } = useDraft(name, base);
+  useInheritedType(props, act);
   const saving = useSave(namespace, entryKey);
   const [open, setOpen] = useState<OpenDialog>(null);
   const readOnly = !useMay('editor', namespace);
@@ -148,6 +151,14 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
       />
     </div>
   );
+}
+
+/** A new entry gets the type of the value that it overrides. */
+function useInheritedType({ namespace, entryKey: key, entry }: EntryEditorProps, act: (action: DraftAction) => void): void {
+  const entryType = useInheritedIn(entry === null ? [namespace] : []).entries.get(editId({ namespace, key }))?.type;
+  useEffect(() => {
+    if (entryType !== undefined) act({ type: 'type-chosen', entryType });
+  }, [entryType, act]);
 }
 
 /** Returns a height for the editor that suits its value. */

@@ -29,6 +29,11 @@ import { MissingKey } from '../missing-key.tsx';
 import { VersionLine } from '../version-line.tsx';
 import { EntryDetails } from './entry-details.tsx';
 import { RestrictedEntry } from './restricted-entry.tsx';
+import { InheritedEntry } from './inherited-entry.tsx';
+import { editId } from '../../../lib/changes/edit.ts';
+import { InheritedNotices, InheritedProvider, useInherited, useInheritedIn } from '../../inheritance/inherited.tsx';
+import { Origin } from '../../inheritance/origin.tsx';
+import { Notice } from '../../ui/notice.tsx';
 import { Menu } from '../../ui/menu.tsx';
 
 const ActionDialog = lazyPart(async () => (await import('../actions/action-dialog.tsx')).ActionDialog);
@@ -50,12 +55,16 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
   const isRestricted = isRestrictedKey(useEnvironment(namespace), entryKey) || entry?.restricted === true;
   const state = readState(query, failure);
   const missing = state.failure?.code === 'entry-not-found' || state.failure?.code === 'namespace-not-found';
+  const inherited = useInheritedIn([namespace]);
+  const offered = inherited.entries.get(editId({ namespace, key: entryKey }));
   // Information about a deleted entry must not look as if it still existed. A draft for it is kept.
-  const notices = missing ? null : (
+  const notices = missing ? (
+    offered && <Notice look="info" title={`${entryKey} is now inherited from ${offered.namespace}`} />
+  ) : (
     <ReadNotices state={state} queryKey={entryQuery(reader, namespace, entryKey).queryKey} data={query.data} />
   );
   return (
-    <>
+    <InheritedProvider value={inherited}>
       <Breadcrumbs
         namespace={namespace}
         actions={entry === undefined || missing || !writes ? null : <EntryMenu entry={entry} onAction={setWork} />}
@@ -81,18 +90,7 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
           context={missing ? null : <EntryDetails entry={entry} />}
         />
       ) : missing ? (
-        <EmptyState title="Entry not found" lead={<MissingKey namespace={namespace} entryKey={entryKey} />}>
-          <div className="flex flex-wrap justify-center gap-2">
-            {!writes ? null : (
-              <Link href={paths.newEntry(namespace, entryKey)} className={buttonStyle({ look: 'primary' })}>
-                Create entry
-              </Link>
-            )}
-            <Link href={paths.history(namespace, entryKey)} className={buttonStyle()}>
-              Look in its history
-            </Link>
-          </div>
-        </EmptyState>
+        <WithoutEntry namespace={namespace} entryKey={entryKey} writes={writes} />
       ) : (
         <div className="flex min-h-0 flex-1 flex-col gap-3 px-4 py-3 sm:py-4">
           {notices}
@@ -114,15 +112,45 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
           />
         </Suspense>
       )}
+    </InheritedProvider>
+  );
+}
+
+function WithoutEntry({ namespace, entryKey, writes }: Omit<EntryPageProps, 'failure'> & { readonly writes: boolean }): ReactElement {
+  const { entries, unknown, troubled } = useInherited();
+  const inherited = entries.get(editId({ namespace, key: entryKey }));
+  return (
+    <>
+      <InheritedNotices table={null} />
+      {inherited !== undefined ? (
+        <InheritedEntry namespace={namespace} entry={inherited} />
+      ) : unknown.length > 0 ? (
+        <div className="flex p-4">{troubled === undefined ? <EditorSkeleton /> : null}</div>
+      ) : (
+        <EmptyState title="Entry not found" lead={<MissingKey namespace={namespace} entryKey={entryKey} />}>
+          <div className="flex flex-wrap justify-center gap-2">
+            {!writes ? null : (
+              <Link href={paths.newEntry(namespace, entryKey)} className={buttonStyle({ look: 'primary' })}>
+                Create entry
+              </Link>
+            )}
+            <Link href={paths.history(namespace, entryKey)} className={buttonStyle()}>
+              Look in its history
+            </Link>
+          </div>
+        </EmptyState>
+      )}
     </>
   );
 }
 
 function About({ entry }: { readonly entry: Entry }): ReactElement {
+  const offered = useInherited().entries.get(editId(entry));
   return (
     <span className="tnum text-sm text-ink-soft">
       revision {formatNumber(entry.revision)} · changed by {entry.updatedBy} <Ago time={entry.updatedAt} />
-      {entry.message === '' ? null : <span className="text-ink-faint"> “{entry.message}”</span>}
+      {entry.message === '' ? null : <span className="text-ink-faint"> “{entry.message}”</span>}{' '}
+      {offered === undefined ? null : <Origin consumer={entry.namespace} entry={offered} isOverridden />}
     </span>
   );
 }

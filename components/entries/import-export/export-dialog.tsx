@@ -2,6 +2,7 @@
 
 import type { ReactElement } from 'react';
 import { useRef, useState } from 'react';
+import { usePolicies } from '../../policies/environment.tsx';
 import { FormDialog } from '../../ui/form-dialog.tsx';
 import { pluralize } from '../../ui/format.ts';
 import type { TransferFormat } from './parse-import.ts';
@@ -27,11 +28,12 @@ export interface ExportDialogProps {
 /** Dialog that exports entries to a file in a selected format. */
 export function ExportDialog({ namespace, count, pending, error, onSubmit, onClose }: ExportDialogProps): ReactElement {
   const first = useRef<HTMLInputElement>(null);
+  const isLinked = usePolicies().get(namespace)?.inherits !== undefined;
   const [format, setFormat] = useState<TransferFormat>('yaml');
   return (
     <FormDialog
       title="Export entries"
-      description={`${pluralize(count, 'entry', 'entries')} from ${namespace}, with values and types.`}
+      description={`${pluralize(count, 'entry', 'entries')} from ${namespace}, with values and types.${isLinked ? ' Inherited values are left out.' : ''}`}
       initialFocus={first}
       layout="flex flex-col gap-3"
       submit="Download"

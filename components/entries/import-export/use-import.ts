@@ -12,6 +12,8 @@ import type { DocumentNote } from '../../../lib/values/entry.ts';
 import type { Shape } from '../../../lib/values/shape.ts';
 import type { ImportRow } from '../../../lib/changes/plan-import.ts';
 import { planImport } from '../../../lib/changes/plan-import.ts';
+import type { Entry } from '../../../lib/contract/model.ts';
+import { usePolicies } from '../../policies/environment.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { IMPORT_FORMAT_LABELS } from './strings.ts';
 
@@ -30,6 +32,7 @@ export interface Importing extends Pick<Shape, 'separator'> {
 /** Plans an import whenever its source changes. `namespace` is null for one that does not exist yet. */
 export function useImport(namespace: string | null): Importing {
   const { reader } = useConsole();
+  const isLinked = usePolicies().get(namespace ?? '')?.inherits !== undefined;
   const [source, setSourceState] = useState<ImportSource>(emptySource);
   const [result, setResult] = useState<Pick<Importing, 'plan' | 'fault' | 'notes'>>({ plan: null, fault: null });
   const [comparing, setComparing] = useState(false);
@@ -54,7 +57,8 @@ export function useImport(namespace: string | null): Importing {
         setResult({ plan: null, fault: `This is not valid ${IMPORT_FORMAT_LABELS[from.format]}: ${parsed.message}` });
         return;
       }
-      const plan = await planImport(parsed.entries, await existing(signal), { inferTypes: from.inferTypes && from.kind === 'document' });
+      const [own, inherited] = await existing(signal);
+      const plan = await planImport(parsed.entries, own, { inferTypes: from.inferTypes && from.kind === 'document' }, inherited);
       if (!signal.aborted) setResult({ plan, fault: null, notes: parsed.notes });
     } catch (error) {
       if (signal.aborted) return;
@@ -65,12 +69,14 @@ export function useImport(namespace: string | null): Importing {
     }
   });
 
-  async function existing(signal: AbortSignal) {
-    if (namespace === null) return [];
+  async function existing(signal: AbortSignal): Promise<readonly [own: readonly Entry[], inherited?: readonly Entry[]]> {
+    if (namespace === null) return [[]];
+    const options = { ...reader.options(null), signal };
     try {
-      return await reader.client.config.list(namespace, { ...reader.options(null), values: true, limit: 1000, signal }).all();
+      const own = await reader.client.config.list(namespace, { ...options, values: true, limit: 1000 }).all();
+      return [own, isLinked ? (await reader.client.inheritance.list(namespace, options)).data.items : []];
     } catch (error) {
-      if (error instanceof ConfmanError && error.code === 'namespace-not-found') return [];
+      if (error instanceof ConfmanError && error.code === 'namespace-not-found') return [[]];
       throw error;
     }
   }

@@ -2,8 +2,9 @@
 import type { InfiniteData, QueryClient, QueryKey } from '@tanstack/react-query';
 import type { Answer, AnswerMeta } from '../../../lib/client/types.ts';
 import type { Entry, Namespace, Revision } from '../../../lib/contract/model.ts';
-import type { DeletedList, History, NamespaceList } from '../../../lib/contract/schemas/entries.ts';
+import type { DeletedList, History, InheritedList, NamespaceList } from '../../../lib/contract/schemas/entries.ts';
 import { formatToken, parseToken, REGISTRY_GROUP } from '../../../lib/contract/token.ts';
+import { editId } from '../../../lib/changes/edit.ts';
 import { withChanges } from './compare.ts';
 import { listed } from './entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
@@ -48,7 +49,7 @@ export function showWrite(queries: QueryClient, write: OwnWrite): void {
   }
 }
 
-function concerns([family, namespace, key]: QueryKey, write: OwnWrite): boolean {
+function concerns([family, namespace, key, sources]: QueryKey, write: OwnWrite): boolean {
   switch (family) {
     case 'entry':
     case 'history':
@@ -59,6 +60,8 @@ function concerns([family, namespace, key]: QueryKey, write: OwnWrite): boolean 
     case 'deleted':
     case 'changes':
       return namespace === write.namespace;
+    case 'inherited':
+      return (key === 'offered' || key === 'layers') && [sources, key === 'layers' ? namespace : []].flat().includes(write.namespace);
     case 'matrix':
       return (namespace as readonly string[]).includes(write.namespace);
     default:
@@ -98,6 +101,8 @@ function patched([family, , detail]: QueryKey, data: unknown, write: OwnWrite): 
     }
     case 'matrix':
       return revisions.reduce((matrix, revision) => withCell(matrix, detail as MatrixView, revision), data as Matrix);
+    case 'inherited':
+      return withReplaced(data as Answer<InheritedList>, revisions);
     case 'deleted': {
       if (revisions.some(({ deleted }) => deleted)) return null;
       const isRestored = ({ key }: Revision): boolean => revisions.some((revision) => revision.key === key);
@@ -106,6 +111,18 @@ function patched([family, , detail]: QueryKey, data: unknown, write: OwnWrite): 
     default:
       return null;
   }
+}
+
+/** @returns null for a new or deleted key: only a read tells whether its source masks it, or what it has hidden */
+function withReplaced(read: Answer<InheritedList>, revisions: readonly SavedRevision[]): Answer<InheritedList> | null {
+  const saved = new Map(revisions.filter(({ deleted }) => !deleted).map((revision) => [editId(revision), revision]));
+  if (read.data.items.filter((entry) => saved.has(editId(entry))).length < revisions.length) return null;
+  const items = read.data.items.map((entry) => {
+    const revision = saved.get(editId(entry));
+    if (revision === undefined || entry.revision > revision.revision || entry.restricted === true) return entry;
+    return { ...entry, ...entryOf(revision, entry) };
+  });
+  return { ...read, data: { ...read.data, items } };
 }
 
 export function entryOf(revision: SavedRevision, known: Entry | undefined): Entry {

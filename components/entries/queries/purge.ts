@@ -9,7 +9,7 @@ const FAILING = ['revision', 'past'];
 /** Queries that can show old values. Search results do not follow changes. */
 const HISTORIC = ['history', 'past-change', 'requests', 'search'];
 /** Queries of current values, which may be outdated while they are not on the screen. */
-const CURRENT = ['entry', 'entries', 'whole', 'matrix'];
+const CURRENT = ['entry', 'entries', 'whole', 'matrix', 'inherited'];
 
 function among(...roots: readonly unknown[]): (query: Query) => boolean {
   return ({ queryKey }) => roots.includes(queryKey[0]);

@@ -13,14 +13,16 @@ import { Badge } from '../../ui/badge.tsx';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { Notice } from '../../ui/notice.tsx';
-import type { Content, Edit, EditBatch } from '../../../lib/changes/edit.ts';
+import { type Content, type Edit, type EditBatch, byNamespace, changesNothing } from '../../../lib/changes/edit.ts';
+import type { ShownEdit } from '../../inheritance/resolve-edits.ts';
+import type { Resolution } from '../../inheritance/use-resolution.ts';
 import { TYPE_LABELS } from '../strings.ts';
 import type { Excerpt } from './excerpt.ts';
 import { excerptsOf } from './excerpt.ts';
 import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
 import { PurgedTag } from '../../restricted/purged.tsx';
 
-const KIND_LABELS = { added: 'Added', changed: 'Changed', deleted: 'Deleted' } as const;
+const KIND_LABELS = { added: 'Added', changed: 'Changed', deleted: 'Deleted', same: 'Same value' } as const;
 
 /** Rows that are rendered at a time. */
 const PAGE = 100;
@@ -28,9 +30,10 @@ const PAGE = 100;
 const LINE_CHARS = 60;
 /** Most edits whose line-by-line diffs start expanded. */
 const FEW = 3;
-const TONES = { added: 'ok', changed: 'neutral', deleted: 'bad' } as const;
+const TONES = { added: 'ok', changed: 'neutral', deleted: 'bad', same: 'neutral' } as const;
 
 export interface EditListProps extends EditBatch {
+  readonly edits: readonly ShownEdit[];
   readonly renderActions?: ((edit: Edit) => ReactNode) | undefined;
   /** Further edits of the same change. Values that contain their secrets are masked too. */
   readonly related?: readonly Edit[] | undefined;
@@ -69,26 +72,41 @@ export function EditList({ namespace, edits, related, ...parts }: EditListProps)
   );
 }
 
+/** What a change does to consumers that it does not edit, and what its preview lacks. */
+export function Effects({ resolution: { effects, gap } }: { readonly resolution: Resolution }): ReactElement {
+  return (
+    <>
+      {gap === null ? null : <Notice look="warn" title={gap} />}
+      {effects.length === 0 ? null : <p className="text-sm text-ink-soft">This also changes what these namespaces inherit:</p>}
+      {byNamespace(effects).map((group) => (
+        <EditList key={group.namespace} {...group} />
+      ))}
+    </>
+  );
+}
+
 function EditRow({
   edit,
   few,
   onSkip,
   renderActions,
   renderBelow,
-}: Pick<EditListProps, 'onSkip' | 'renderActions' | 'renderBelow'> & { readonly edit: Edit; readonly few: boolean }): ReactElement {
-  const { namespace, key, before, after, warning } = edit;
+}: Pick<EditListProps, 'onSkip' | 'renderActions' | 'renderBelow'> & { readonly edit: ShownEdit; readonly few: boolean }): ReactElement {
+  const { namespace, key, before, after, warning, origin } = edit;
   const { masked, reveal } = useMasking(namespace, key, [before?.value, after?.value], edit.secret);
   const [open, setOpen] = useState(few);
+  const kind = kindOf(edit);
   const long =
     !masked &&
+    kind !== 'same' &&
     ![before, after].some(isWithheld) &&
     [before, after].some((side) => side !== null && (side.value.length > LINE_CHARS || side.value.trim().includes('\n')));
-  const kind = before === null ? 'added' : after === null ? 'deleted' : 'changed';
+
   return (
     <li className="flex flex-col gap-2 px-4 py-2">
       <div className="grid items-baseline gap-x-4 gap-y-1 md:grid-cols-[minmax(0,4fr)_minmax(0,5fr)]">
         <span className="flex items-baseline gap-2">
-          <Badge tone={TONES[kind]} className="w-16 justify-center">
+          <Badge tone={TONES[kind]} className="min-w-16 justify-center">
             {KIND_LABELS[kind]}
           </Badge>
           <span className="min-w-0 font-mono text-[0.8125rem] font-medium break-words">{key}</span>
@@ -100,7 +118,7 @@ function EditRow({
               <Eye aria-hidden />
             </Button>
           ) : long && open ? null : (
-            <InlineDiff before={before} after={after} />
+            <InlineDiff before={kind === 'same' ? null : before} after={after} plain={kind === 'same'} />
           )}
           <TypeChange before={before} after={after} />
           {long ? (
@@ -111,6 +129,7 @@ function EditRow({
           {renderActions?.(edit)}
         </span>
       </div>
+      {origin === undefined ? null : <p className="-mt-1 text-xs break-words text-ink-soft md:pl-18">{origin}</p>}
       {edit.description ? <p className="-mt-1 text-xs break-words text-ink-faint md:pl-18">{edit.description}</p> : null}
       {warning === undefined ? null : (
         <Notice
@@ -132,6 +151,11 @@ function EditRow({
       {renderBelow?.(edit)}
     </li>
   );
+}
+
+function kindOf(edit: ShownEdit): keyof typeof KIND_LABELS {
+  if (edit.before === null || edit.after === null) return edit.before === null ? 'added' : 'deleted';
+  return edit.origin !== undefined && changesNothing(edit) ? 'same' : 'changed';
 }
 
 function isWithheld(side: Content | null): boolean {
@@ -165,7 +189,7 @@ function TypeChange({ before, after }: SidesProps): ReactElement | null {
 }
 
 /** Old and new value on one line, cut to the part that differs. */
-export function InlineDiff({ before, after }: SidesProps): ReactElement {
+export function InlineDiff({ before, after, plain = false }: SidesProps & { readonly plain?: boolean }): ReactElement {
   const [old, young] = excerptsOf(before?.value ?? '', after?.value ?? '');
   return (
     <span className="min-w-0 font-mono text-xs leading-5 break-words text-ink-soft">
@@ -182,7 +206,7 @@ export function InlineDiff({ before, after }: SidesProps): ReactElement {
       ) : after.restricted === true ? (
         <RestrictedTag />
       ) : (
-        <Part excerpt={young} Tag="ins" />
+        <Part excerpt={plain ? { ...young, lead: young.lead + young.changed, changed: '' } : young} Tag="ins" />
       )}
     </span>
   );

@@ -1,8 +1,7 @@
 'use client';
 
 import type { ReactElement, ReactNode, SyntheticEvent } from 'react';
-import { useMemo, useRef, useState } from 'react';
-import { useIsProtected, useNeedsApproval } from '../../policies/environment.tsx';
+import { Fragment, useMemo, useRef, useState } from 'react';
 import { OverlapNotice } from './overlap-notice.tsx';
 import { useRolloutOffer } from './use-rollout-offer.tsx';
 import type { RolloutPlan } from '../../../lib/contract/schemas/rollouts.ts';
@@ -15,18 +14,26 @@ import { CheckField } from '../../ui/form-fields.tsx';
 import { Kbd } from '../../ui/kbd.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { TypedName } from '../../ui/typed-name.tsx';
-import { EditList } from './edit-list.tsx';
+import { EditList, Effects } from './edit-list.tsx';
 import type { Edit, EditBatch } from '../../../lib/changes/edit.ts';
-import { batchesOf, byNamespace } from '../../../lib/changes/edit.ts';
+import { batchesOf } from '../../../lib/changes/edit.ts';
 import { RolloutNotices, type RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
 import { confirmDeletionLabel } from './strings.ts';
 import { OutageNotice } from '../../shell/writes/outage-notice.tsx';
 import { ReachNotice } from '../../inheritance/reach.tsx';
+import { type Resolution, useGuardsDeletions } from '../../inheritance/use-resolution.ts';
+import { joinTruncated } from '../../../lib/kernel/truncate.ts';
+import { SkeletonLines } from '../../ui/skeleton.tsx';
+import { type SaveOrder, useSaveOrder } from './save-order.ts';
+
+const NAMED_MAX = 5;
 
 /** What the user has chosen in a review, besides the message. */
 export interface ReviewChoices {
   /** Protected namespaces whose names the user has typed. */
   readonly confirmed: readonly string[];
+  /** Namespaces whose edits become change requests, whatever their policies say. */
+  readonly proposed?: readonly string[] | undefined;
   /** Whether change requests start as drafts. */
   readonly draft: boolean;
   /** Set if the change goes through a staged rollout: the fields that replace those of the policy's plan. */
@@ -38,6 +45,8 @@ export interface ReviewDialogProps {
   readonly lead?: string | undefined;
   /** Edits that are not saved yet. */
   readonly edits: readonly Edit[];
+  /** The same edits with the inherited values that they replace or uncover. */
+  readonly resolution: Resolution;
   /** Fields that produce the edits, such as the source of an import. The one with `data-autofocus` gets the focus. */
   readonly children?: ReactNode;
   /** Whether the fields are tall, so that a wide screen shows the diff beside them. */
@@ -61,16 +70,13 @@ export interface ReviewDialogProps {
 
 /** The dialog in which every change of entries is reviewed before it is saved. */
 export function ReviewDialog(props: ReviewDialogProps): ReactElement {
-  const { edits, children, split = false, saving, locked, onStop, onClose } = props;
+  const { edits, resolution, children, split = false, saving, locked, onStop, onClose } = props;
   const form = useRef<HTMLFormElement>(null);
   const message = useRef<HTMLInputElement>(null);
-  const [isProtected, needsApproval] = [useIsProtected(), useNeedsApproval()];
-  const [typed, setTyped] = useState<Readonly<Record<string, string>>>({});
-  const groups = useMemo(() => byNamespace(edits, props.deletes), [edits, props.deletes]);
+  const { groups, namespaces: proposed, waiting, obstacle } = useSaveOrder(resolution, props.deletes);
   const batches = useMemo(() => batchesOf(edits).length, [edits]);
-  const guarded = guardedOf(props, isProtected);
+  const { guarded, isConfirmed, fields } = useConfirmation(props);
   const [draft, setDraft] = useState(false);
-  const proposed = groups.filter((group) => needsApproval(group.namespace, group.edits)).map(({ namespace }) => namespace);
   const { audience, isOptional, isOnlyWay, isEdited, plan } = useRolloutOffer(
     props.rollouts,
     batches === 1 && props.deletes === undefined,
@@ -79,12 +85,14 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const direct = proposed.length === 0 ? props.submit : proposed.length === groups.length ? 'Propose' : 'Save and propose';
   const label = isOnlyWay ? 'Roll out gradually' : direct;
   const chosen = useRef<RolloutPlan>(undefined);
-  const ready = props.ready && !saving && plan !== null && guarded.every((namespace) => typed[namespace] === namespace);
+  const mayDraft = !isEdited && waiting.size === 0;
+  const isPreviewed = !resolution.isLoading && obstacle === null;
+  const ready = [props.ready, isPreviewed, isConfirmed, !saving, plan !== null].every(Boolean);
   const submit = (event: SyntheticEvent, gradually = false): void => {
     event.preventDefault();
     // Repeating a rollout whose outcome is unknown must not turn it into a direct write.
     if (!locked) chosen.current = gradually || isOnlyWay ? (plan ?? undefined) : undefined;
-    if (ready) props.onSubmit({ confirmed: guarded, draft: draft && !isEdited, rollout: chosen.current });
+    if (ready) props.onSubmit({ confirmed: guarded, proposed, draft: draft && mayDraft, rollout: chosen.current });
   };
   return (
     <Dialog
@@ -106,28 +114,24 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         <div className="flex flex-col gap-2 px-4 pt-4 empty:hidden">
           <OutageNotice namespaces={groups.map(({ namespace }) => namespace)} />
           {props.notices}
+          {obstacle === null ? null : <Notice look="bad" live="polite" title={obstacle} />}
           <RolloutNotices previews={props.rollouts} entries={edits} />
           {locked ? null : <OverlapNotice edits={edits} />}
-          {groups.map((group) => (
-            <ReachNotice key={group.namespace} namespace={group.namespace} changes={group.edits} />
-          ))}
         </div>
-        <ReviewBody groups={groups} split={split} locked={locked} onSkip={props.onSkip}>
+        <ReviewBody groups={groups} resolution={resolution} split={split} locked={locked} onSkip={props.onSkip}>
           {children}
         </ReviewBody>
         {/* These fields are outside the scrolling part, so that focusing them never hides the first changes. */}
         <div className="flex flex-col gap-3 border-t px-4 py-3">
-          <ProposalNotice namespaces={proposed} draft={isEdited ? null : draft} onDraft={locked ? () => undefined : setDraft} />
+          <ProposalNotice
+            namespaces={proposed}
+            waiting={waiting}
+            draft={mayDraft ? draft : null}
+            onDraft={locked ? () => undefined : setDraft}
+          />
           {audience}
           <MessageField value={props.message} onChange={locked ? () => undefined : props.onMessage} field={message} />
-          {guarded.map((namespace) => (
-            <TypedName
-              key={namespace}
-              label={confirmDeletionLabel(namespace)}
-              value={Object.hasOwn(typed, namespace) ? (typed[namespace] ?? '') : ''}
-              onChange={(name) => setTyped({ ...typed, [namespace]: name.trim() })}
-            />
-          ))}
+          {fields}
         </div>
         <DialogFooter>
           {edits.length < 2 ? null : <Atomicity batches={batches} namespaces={groups.length} />}
@@ -145,7 +149,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
           ) : null}
           <Button
             type="submit"
-            look={edits.length > 0 && edits.every(({ after }) => after === null) ? 'danger' : 'primary'}
+            look={edits.length > 0 && resolution.edits.every((edit) => edit.after === null) ? 'danger' : 'primary'}
             aria-disabled={!ready}
             aria-keyshortcuts="Control+Enter"
           >
@@ -160,15 +164,22 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   );
 }
 
-interface ProposalNoticeProps {
-  readonly namespaces: readonly string[];
-  /** null while a plan is edited, which a draft cannot store. */
+interface ProposalNoticeProps extends Pick<SaveOrder, 'namespaces' | 'waiting'> {
+  /** null if it cannot be a draft, which stores no plan, and whose opening starts another iteration than others wait for. */
   readonly draft: boolean | null;
   readonly onDraft: (draft: boolean) => void;
 }
 
-function ProposalNotice({ namespaces, draft, onDraft }: ProposalNoticeProps): ReactElement | null {
+function ProposalNotice({ namespaces, waiting, draft, onDraft }: ProposalNoticeProps): ReactElement | null {
   if (namespaces.length === 0) return null;
+  if (waiting.size > 0) {
+    const [first, later] = [new Set([...waiting.values()].flat()), waiting.keys()].map((some) => joinTruncated([...some], NAMED_MAX));
+    return (
+      <Notice look="info" title={`This becomes ${namespaces.length} change requests. Your message is their title.`}>
+        The changes to {later} wait for those to {first}.
+      </Notice>
+    );
+  }
   return (
     <Notice
       look="info"
@@ -197,11 +208,14 @@ function Atomicity({ batches, namespaces }: { readonly batches: number; readonly
 
 function ReviewBody({
   groups,
+  resolution,
   split,
   locked,
   onSkip,
   children,
-}: Pick<ReviewDialogProps, 'split' | 'locked' | 'onSkip' | 'children'> & { readonly groups: readonly EditBatch[] }): ReactElement {
+}: Pick<ReviewDialogProps, 'resolution' | 'split' | 'locked' | 'onSkip' | 'children'> & {
+  readonly groups: readonly EditBatch[];
+}): ReactElement {
   return (
     <div
       // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- a long diff must scroll by keyboard too
@@ -217,9 +231,17 @@ function ReviewBody({
         </fieldset>
       )}
       <div className="flex flex-col gap-3 empty:hidden">
-        {groups.map((group) => (
-          <EditList key={group.namespace} {...group} onSkip={onSkip} />
-        ))}
+        {resolution.isLoading ? (
+          <SkeletonLines lines={3} />
+        ) : (
+          groups.map(({ namespace, edits }) => (
+            <Fragment key={namespace}>
+              <EditList namespace={namespace} edits={edits} onSkip={onSkip} />
+              <ReachNotice namespace={namespace} changes={edits} outcomes={resolution.outcomes} />
+            </Fragment>
+          ))
+        )}
+        <Effects resolution={resolution} />
         {split && groups.length === 0 ? (
           <p className="grid flex-1 place-items-center rounded-md bg-sunken p-4 text-sm text-ink-soft">
             New and changed entries appear here.
@@ -230,10 +252,25 @@ function ReviewBody({
   );
 }
 
-/** Returns the namespaces in which the deletions have to be confirmed. */
-function guardedOf({ edits, deletes }: ReviewDialogProps, isProtected: ReturnType<typeof useIsProtected>): readonly string[] {
+/** Asks for the names of the namespaces in which the deletions have to be confirmed. */
+function useConfirmation({ edits, deletes, resolution }: ReviewDialogProps): {
+  readonly guarded: readonly string[];
+  readonly isConfirmed: boolean;
+  readonly fields: ReactNode;
+} {
+  const guards = useGuardsDeletions(resolution);
+  const [typed, setTyped] = useState<ReadonlyMap<string, string>>(new Map());
   const deletions = edits.filter(({ after }) => after === null);
   const deleting = new Set([deletes ?? [], deletions.map(({ namespace }) => namespace)].flat());
   const deletionsIn = (namespace: string): typeof edits => deletions.filter((edit) => edit.namespace === namespace);
-  return [...deleting].filter((namespace) => isProtected(namespace, deletionsIn(namespace)));
+  const guarded = resolution.isLoading ? [] : [...deleting].filter((namespace) => guards(namespace, deletionsIn(namespace)));
+  const fields = guarded.map((namespace) => (
+    <TypedName
+      key={namespace}
+      label={confirmDeletionLabel(namespace)}
+      value={typed.get(namespace) ?? ''}
+      onChange={(name) => setTyped(new Map(typed).set(namespace, name.trim()))}
+    />
+  ));
+  return { guarded, isConfirmed: guarded.every((namespace) => typed.get(namespace) === namespace), fields };
 }

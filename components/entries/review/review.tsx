@@ -20,6 +20,7 @@ import { toastSaved } from './saved-toast.ts';
 import type { ChangeRun } from './use-change-run.ts';
 import { useChangeRun } from './use-change-run.ts';
 import { useValidation } from './use-validation.ts';
+import { useResolution } from '../../inheritance/use-resolution.ts';
 import { useRolloutPreviews } from '../../rollouts/use-rollout-previews.ts';
 
 const CONFLICT_HINT = 'Their change was not overwritten. The list shows the latest values: check them, then save again.';
@@ -38,16 +39,18 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
   const rollouts = useRolloutPreviews(remaining.map(({ namespace }) => namespace));
   const message = typed ?? proposal.message ?? '';
   const inFlight = outcome.kind === 'saving' || outcome.kind === 'unknown';
-  const refusals = useValidation(proposal.edits, !inFlight);
+  const earlier = useMemo(() => saved.flatMap(({ edits }) => edits), [saved]);
+  const resolution = useResolution(remaining, earlier, proposal.deletes === undefined);
+  const refusals = useValidation(proposal.edits, !inFlight, resolution);
   const shown = useMemo(
-    () => remaining.map((edit) => ({ ...edit, warning: refusals.get(editId(edit)) ?? edit.warning })),
-    [remaining, refusals],
+    () => resolution.edits.map((edit) => ({ ...edit, warning: refusals.get(editId(edit)) ?? edit.warning })),
+    [resolution.edits, refusals],
   );
   const invalid = remaining.filter((edit) => refusals.has(editId(edit))).length;
   const kept = remaining.filter((edit) => edit.after === null && refusals.has(editId(edit))).length;
   const save = async (chosen: ReviewChoices): Promise<void> => {
     setChoices(chosen);
-    const all = await run.save(message.trim(), chosen);
+    const all = await run.save(message.trim(), chosen, resolution.order.after);
     if (all === null) return;
     onClose();
     toastSaved(all, proposal.done, proposal.undoable);
@@ -65,7 +68,8 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
     <ReviewDialog
       title={proposal.title ?? `Review ${pluralize(remaining.length, 'change', 'changes')}`}
       lead={proposal.lead}
-      edits={shown}
+      edits={remaining}
+      resolution={{ ...resolution, edits: shown }}
       rollouts={rollouts}
       split={split}
       deletes={proposal.deletes}

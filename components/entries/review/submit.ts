@@ -4,9 +4,10 @@ import type { QueryClient } from '@tanstack/react-query';
 import { useQueryClient } from '@tanstack/react-query';
 import type { EditBatch, SavedBatch } from '../../../lib/changes/edit.ts';
 import type { ReviewChoices } from './review-dialog.tsx';
-import { useNeedsApproval, usePolicyOf } from '../../policies/environment.tsx';
+import { useNeedsApproval, useNeedsRollout, usePolicyOf } from '../../policies/environment.tsx';
 import type { ConfmanClient } from '../../../lib/client/create-client.ts';
 import type { Answer, WriteOptions } from '../../../lib/client/types.ts';
+import type { Dependency } from '../../../lib/contract/change-requests.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { isRestrictedKey } from '../../../lib/contract/policy.ts';
 import type { BatchAnswer, WriteAnswer } from '../../../lib/contract/schemas/entries.ts';
@@ -27,6 +28,8 @@ const TIMEOUT_MS = 15_000;
 
 export interface Submission extends EditBatch, ReviewChoices {
   readonly message: string;
+  /** Change requests that have to be published first. */
+  readonly dependsOn?: readonly Dependency[] | undefined;
 }
 
 /**
@@ -39,26 +42,28 @@ export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
     session,
   } = useConsole();
   const queries = useQueryClient();
-  const needsApproval = useNeedsApproval();
+  const [needsApproval, needsRollout] = [useNeedsApproval(), useNeedsRollout()];
   const policyOf = usePolicyOf();
   const wrote = useOwnWrite();
   const idempotent = useIdempotent();
   return async (submission) => {
-    const { namespace, edits, message, draft, confirmed, rollout } = submission;
+    const { namespace, edits, message, draft, confirmed, rollout, proposed = [], dependsOn = [] } = submission;
     const operations = edits.map(operationOf);
-    const input = [namespace, operations, message, needsApproval(namespace, edits), draft];
+    const isProposed = needsApproval(namespace, edits) || proposed.includes(namespace) || dependsOn.length > 0;
+    const input = [namespace, operations, message, isProposed, draft];
     const send = async <T>(call: (options: WriteOptions) => Promise<T>): Promise<T> =>
       idempotent(input, async (options) => call({ ...options, timeoutMs: TIMEOUT_MS }));
-    if (needsApproval(namespace, edits) || rollout !== undefined) {
-      const publication = rollout === undefined ? undefined : { whenApproved: true, rollout };
+    if (isProposed || rollout !== undefined) {
+      const onlyWaits = !needsApproval(namespace, edits) && !needsRollout(namespace, edits);
+      const publication = rollout !== undefined || onlyWaits ? { whenApproved: true, rollout } : undefined;
       const confirm = confirmed.find((name) => name === namespace);
-      const proposal = { namespace, operations, message, draft, publication };
+      const proposal = { namespace, operations, message, draft, publication, dependsOn };
       const { receipt, replayed, failure } = await send(async (options) => openChangeRequest(client, proposal, { ...options, confirm }));
       void showAcknowledged(queries, ['requests', 'list']);
       // The request stays open, because its page offers the rollout again.
       if (failure !== undefined)
         toast({
-          title: 'The rollout has not started',
+          title: rollout === undefined ? `${namespace} #${receipt.number} has to be published by hand` : 'The rollout has not started',
           detail: failure.cause instanceof Error ? failure.cause.message : String(failure.cause),
         });
       return { namespace, edits, request: receipt, version: receipt.version, revision: 0, replayed };

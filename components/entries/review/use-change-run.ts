@@ -15,6 +15,8 @@ import { outcomeOf } from '../editor/use-save.ts';
 import type { Proposal } from './proposal.ts';
 import { changedSinceText, DELETED_SINCE } from './strings.ts';
 import { refreshAfterWrite, useSubmit } from './submit.ts';
+import type { WriteOrder } from '../../../lib/changes/write-order.ts';
+import { awaitedAmong, inWriteOrder } from './save-order.ts';
 import { revealEdits } from './reveal-edits.ts';
 
 export interface ChangeRun {
@@ -27,7 +29,7 @@ export interface ChangeRun {
   /** Edit because of which the last batch was refused, if the response names one. */
   readonly culprit: Edit | null;
   /** Saves the remaining edits batch by batch, and stops at the first failure. Returns all saved batches; null if it has stopped. */
-  readonly save: (message: string, choices: ReviewChoices) => Promise<readonly SavedBatch[] | null>;
+  readonly save: (message: string, choices: ReviewChoices, after: WriteOrder['after']) => Promise<readonly SavedBatch[] | null>;
   readonly skip: (edit: Edit) => void;
   readonly stop: () => void;
 }
@@ -85,7 +87,7 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
     }
   };
 
-  const save: ChangeRun['save'] = async (message, choices) => {
+  const save: ChangeRun['save'] = async (message, choices, after) => {
     stopped.current = false;
     setOutcome({ kind: 'saving' });
     let done = saved;
@@ -93,13 +95,13 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
     try {
       const edits = await revealEdits(reader.client, remaining);
       if (done.length === 0) await proposal.prepare?.((step) => setPrepared((before) => [...new Set([...before, step])]));
-      for (const batch of batchesOf(edits, proposal.deletes)) {
+      for (const batch of inWriteOrder(batchesOf(edits, proposal.deletes), after)) {
         if (stopped.current) {
           setOutcome({ kind: 'idle' });
           return null;
         }
         sending = batch.edits;
-        done = [...done, await submit({ ...batch, message, ...choices })];
+        done = [...done, await submit({ ...batch, message, ...choices, dependsOn: awaitedAmong(done, after.get(batch.namespace)) })];
         setSaved(done);
         proposal.onSettled?.(batch.edits);
       }

@@ -6,6 +6,7 @@ import { byNamespace, editId } from '../../../lib/changes/edit.ts';
 import { usePolicies } from '../../policies/environment.tsx';
 import { validateOperations } from '../../../lib/changes/validate-batches.ts';
 import { requiredBy } from '../../../lib/contract/required.ts';
+import type { ResolvedEdits } from '../../inheritance/resolve-edits.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 
 /** Pause in typing before edits are validated. */
@@ -16,7 +17,7 @@ const NONE: ReadonlyMap<string, string> = new Map();
  * Validates the values of edits with dry runs, and deletions against the required keys, so that a policy of production objects before dev is
  * saved. Returns the reasons by `editId`. Other problems are reported by the save itself.
  */
-export function useValidation(edits: readonly Edit[], enabled: boolean): ReadonlyMap<string, string> {
+export function useValidation(edits: readonly Edit[], enabled: boolean, { outcomes }: ResolvedEdits): ReadonlyMap<string, string> {
   const { client } = useConsole().reader;
   const [result, setResult] = useState({ edits, refusals: NONE });
   useEffect(() => {
@@ -43,13 +44,13 @@ export function useValidation(edits: readonly Edit[], enabled: boolean): Readonl
   const policies = usePolicies();
   return useMemo(() => {
     const required = edits.flatMap((edit) => {
-      // The server knows whether a source has the key.
-      const isLost = edit.after === null && policies.get(edit.namespace)?.inherits === undefined;
+      const isInherited = policies.get(edit.namespace)?.inherits !== undefined && outcomes.get(edit.namespace)?.at(edit.key).after !== null;
+      const isLost = edit.after === null && !isInherited;
       const path = isLost ? requiredBy(edit.namespace, (from) => policies.get(from), edit.key) : null;
       return path === null
         ? []
         : [[editId(edit), `The settings of ${path || 'the cluster'} require this key, so it cannot be deleted or renamed.`] as const];
     });
     return new Map([...(result.edits === edits ? result.refusals : NONE), ...required]);
-  }, [edits, result, policies]);
+  }, [edits, result, policies, outcomes]);
 }

@@ -12,7 +12,6 @@ import { TYPE_LABELS } from '../strings.ts';
 import type { CellEditing, CellValue } from '../table/value-cell.tsx';
 import { SecretsAmong } from '../../policies/secret-masking.tsx';
 import { ValueCell } from '../table/value-cell.tsx';
-import { editId } from '../../../lib/changes/edit.ts';
 import { PendingChange, type Proposals, useProposals } from '../table/proposals.tsx';
 import { paths } from '../../shell/paths.ts';
 import { buttonStyle } from '../../ui/button.tsx';
@@ -222,15 +221,17 @@ function MatrixRow({
 }: MatrixRowProps): ReactElement {
   const { key, state, own } = row;
   const usualType = row.cells.find(({ type }) => type !== null)?.type ?? 'text';
-  const description = row.cells.findLast((cell) => cell.description !== undefined)?.description;
-  const cells = row.cells.map(({ type, version, preview = '', truncated = true, restricted, required }, at): CellValue => ({
+  const description = row.cells.flatMap((cell) => cell.description ?? cell.inherited?.description ?? []).at(-1);
+  const cells = row.cells.map(({ type, version, preview = '', truncated = true, restricted, required, inherited }, at): CellValue => ({
     namespace: matrix.data.namespaces[at] ?? '',
     key,
-    type: type ?? usualType,
+    type: type ?? inherited?.type ?? usualType,
     stored: type === null || version === null ? null : { value: preview, type, version, restricted },
     truncated: type !== null && truncated,
     required,
+    isOffered: inherited !== undefined,
   }));
+  const main = cells.find(({ stored }) => stored !== null) ?? cells.findLast(({ isOffered }) => isOffered) ?? cells.at(-1);
   return (
     <tr data-row={index} aria-rowindex={index + 2} className="bg-surface hover:bg-ground">
       <th
@@ -240,7 +241,7 @@ function MatrixRow({
       >
         <span className="flex items-center gap-1.5">
           <Link
-            href={paths.entry(cells.find(({ stored }) => stored !== null)?.namespace ?? cells.at(-1)?.namespace ?? '', key)}
+            href={paths.entry(main?.namespace ?? '', key)}
             tabIndex={tabIndex}
             title={[key, description ?? []].flat().join('\n')}
             className="min-w-0 flex-1 py-1 lg:py-0.5 hover:text-accent"
@@ -266,7 +267,7 @@ function MatrixRow({
         const name = `${key} in ${leafOf(cell.namespace)}`;
         const { changedBy = null, renamed = null } = row.cells[at] ?? {};
         const why =
-          cell.stored !== null
+          cell.stored !== null || cell.isOffered === true
             ? undefined
             : renamed !== null
               ? `Same value as ${renamed}`
@@ -282,7 +283,7 @@ function MatrixRow({
           >
             <span className="flex items-center gap-2">
               <ValueCell cell={cell} name={name} tabIndex={tabIndex} editing={writes(cell.namespace) ? editing : undefined} />
-              <PendingChange requests={proposals.get(editId(cell))} entryKey={key} tabIndex={tabIndex} />
+              <PendingChange requests={proposals(cell, cell.stored !== null)} entryKey={key} tabIndex={tabIndex} />
               {state === 'type' ? <span className="text-2xs text-warn">{TYPE_LABELS[cell.type]}</span> : null}
               <Link
                 href={paths.entry(cell.namespace, key)}

@@ -7,7 +7,7 @@ import { memo, useCallback, useEffect, useMemo, useRef } from 'react';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { formatNumber } from '../../ui/format.ts';
 import type { ListedEntry } from '../queries/entries.ts';
-import { editId, storedOf } from '../../../lib/changes/edit.ts';
+import { storedOf } from '../../../lib/changes/edit.ts';
 import { paths } from '../../shell/paths.ts';
 import { Ago } from '../../ui/time.tsx';
 import { cx } from '../../ui/cx.ts';
@@ -140,7 +140,7 @@ export function EntriesTable({
           return (
             entry && (
               <EntryLine
-                requests={proposals.get(editId(entry))}
+                requests={proposals(entry, !('inherited' in entry))}
                 key={entry.key}
                 entry={entry}
                 index={index}

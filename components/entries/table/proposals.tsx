@@ -2,21 +2,24 @@
 
 import type { ReactElement } from 'react';
 import { Suspense, useMemo } from 'react';
-import { editId } from '../../../lib/changes/edit.ts';
+import { type Edit, editId } from '../../../lib/changes/edit.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
+import { useInherited } from '../../inheritance/inherited.tsx';
+import { usePolicies } from '../../policies/environment.tsx';
 import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
 import { sidePart } from '../../ui/lazy-part.ts';
 import type { ProposalLinkProps } from './proposal-link.tsx';
 
 const ProposalLink = sidePart(async () => (await import('./proposal-link.tsx')).ProposalLink);
 
-/** Open change requests by the `editId` of their entries. One that is being rolled out comes first. */
-export type Proposals = ReadonlyMap<string, readonly RequestSummary[]>;
+/** Returns the open change requests of a cell, or those of the source that it gets its value from. A rollout comes first. */
+export type Proposals = (cell: Pick<Edit, 'namespace' | 'key'>, isOwn: boolean) => readonly RequestSummary[] | undefined;
 
 export function useProposals(): Proposals {
+  const [{ entries }, policies] = [useInherited(), usePolicies()];
   const requests = useOpenRequests();
-  return useMemo(() => {
+  const open = useMemo(() => {
     const byEntry = new Map<string, RequestSummary[]>();
     for (const request of requests)
       for (const key of request.keys ?? []) {
@@ -26,6 +29,12 @@ export function useProposals(): Proposals {
       }
     return byEntry;
   }, [requests]);
+  return ({ namespace, key }, isOwn) => {
+    const origin = entries.get(editId({ namespace, key }))?.namespace;
+    const layers = [...(isOwn ? [] : (policies.get(namespace)?.inherits ?? [])), namespace];
+    const found = layers.slice(Math.max(0, layers.indexOf(origin ?? ''))).map((layer) => open.get(editId({ namespace: layer, key })));
+    return found.find((some) => isActive(some?.[0]?.rollout?.state)) ?? found.findLast((some) => some !== undefined);
+  };
 }
 
 /** The pending change of a cell; nothing if it has none. */

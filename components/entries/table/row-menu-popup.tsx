@@ -3,7 +3,7 @@
 import { useQueryClient } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
 import type { LucideIcon } from 'lucide-react';
-import { Clipboard, Copy, Eye, EyeOff, Link2, Lock, PencilLine, Pin, Trash2, Undo2 } from 'lucide-react';
+import { Clipboard, Copy, Eye, EyeOff, Link2, Lock, PencilLine, Pin, Share2, Trash2, Undo2 } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { DELETE_LEAD, deleteLabel, deleteTitle } from '../actions/strings.ts';
 import { openReview } from '../review/proposal.ts';
@@ -13,7 +13,7 @@ import { useConsole } from '../../shell/console-provider.tsx';
 import { addPattern, updatePolicy } from '../../policies/policy-writes.ts';
 import { useMayIn } from '../../shell/permissions.ts';
 import { type Edit, editId, storedOf } from '../../../lib/changes/edit.ts';
-import { usePolicyOf } from '../../policies/environment.tsx';
+import { usePolicies, usePolicyOf } from '../../policies/environment.tsx';
 import { leafOf } from '../../../lib/changes/stages.ts';
 import { paths } from '../../shell/paths.ts';
 import { copyText } from '../../ui/copy-text.ts';
@@ -27,6 +27,7 @@ import { matchesPattern } from '../../../lib/contract/patterns.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { currentEntries } from '../queries/change.ts';
 import { keys } from '../../shell/queries/keys.ts';
+import { moveToSource } from './move-to-source.ts';
 import type { CellValue } from './value-cell.tsx';
 import type { RowMenuProps } from './row-menu.tsx';
 import { useInherited } from '../../inheritance/inherited.tsx';
@@ -62,18 +63,10 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
     openReview({ edits, title: deleteTitle([key]), lead: DELETE_LEAD, submit: deleteLabel(edits.length) });
   };
   const reset = async (cell: CellValue): Promise<void> => {
-    const { namespace: origin, value, type, secret } = inherited.get(editId(cell)) ?? {};
-    const edits = (await deletions([cell])).map((edit) => ({ ...edit, secret }));
-    const isSame = value !== undefined && edits.every(({ before }) => before?.value === value && before.type === type);
-    const lead = `Deletes the own entry. The value of ${origin} then applies, which ${isSame ? 'is the same' : value === undefined ? 'is restricted' : 'is different'}.`;
-    openReview({
-      edits,
-      title: `Reset ${key} to inherited`,
-      lead,
-      submit: 'Reset to inherited',
-      done: `${key} is inherited from ${origin}`,
-    });
+    const done = `${key} is inherited from ${inherited.get(editId(cell))?.namespace}`;
+    openReview({ edits: await deletions([cell]), title: `Reset ${key} to inherited`, submit: 'Reset to inherited', done });
   };
+  const sharing = useSharing(row, plain);
   const parts: MenuPart[] = [
     action('Copy key', Clipboard, async () => copyText(key)),
     action('Copy link', Link2, async () => copyText(location.origin + link)),
@@ -93,6 +86,7 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
         action('Duplicate', Copy, () => onAction({ kind: 'copy', key })),
         action('Rename', PencilLine, () => onAction({ kind: 'rename', key })),
       );
+    parts.push(...sharing);
     for (const cell of overriding)
       parts.push(action(`Reset ${single === undefined ? `${leafOf(cell.namespace)} ` : ''}to inherited`, Undo2, async () => reset(cell)));
     if (plain.length > 0)
@@ -101,6 +95,26 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
       );
   }
   return <MenuPopup trigger={trigger} parts={parts} />;
+}
+
+/** Actions that move an own value into a source, or lead to the setting that links one. */
+function useSharing({ path, entryKey: key, cells }: RowMenuProps, own: readonly CellValue[]): readonly MenuPart[] {
+  const { reader } = useConsole();
+  const [may, policies, policyOf, router] = [useMayIn(), usePolicies(), usePolicyOf(), useRouter()];
+  const writes = (namespace: string): boolean => may('editor', namespace);
+  if (cells.every(({ namespace }) => (policies.get(namespace)?.inherits ?? policies.get(namespace)?.sharedWith) === undefined))
+    return may('admin', path)
+      ? [action('Share with other services', Share2, () => router.push(`${paths.settings(path)}#shared-values`))]
+      : [];
+  return own.flatMap(({ namespace, stored }) =>
+    (stored?.restricted === true ? [] : (policies.get(namespace)?.inherits ?? []))
+      .filter(writes)
+      .map((source) =>
+        action(`Move ${namespace === path ? '' : `${leafOf(namespace)} `}to ${source}`, Share2, async () =>
+          openReview(await moveToSource(reader, { namespace, key, source, writes, policyOf })),
+        ),
+      ),
+  );
 }
 
 /** Actions that mark a key as secret, restricted or environment-specific in the policy of the table's path. */

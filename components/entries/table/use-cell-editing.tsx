@@ -26,8 +26,10 @@ export function useCellEditing(namespaces: readonly string[]): { readonly editin
     (): CellEditing => ({
       pending: edits,
       onOpen: setOpen,
-      onChange: ({ namespace, key, stored, type }, value) =>
-        value === undefined ? drop([{ namespace, key }]) : add([{ namespace, key, before: stored, after: { value, type } }]),
+      onChange: ({ namespace, key, stored, type, start }, value) =>
+        value === undefined || value === start
+          ? drop([{ namespace, key }])
+          : add([{ namespace, key, before: stored, after: { value, type } }]),
     }),
     [edits, add, drop],
   );

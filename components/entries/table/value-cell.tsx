@@ -1,7 +1,6 @@
 'use client';
 
 import type { ReactElement } from 'react';
-import { useRouter } from 'next/navigation';
 import { Suspense, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
 import type { EntryType } from '../../../lib/contract/model.ts';
@@ -23,7 +22,7 @@ import { Link } from '../../ui/link.tsx';
 import { useInherited } from '../../inheritance/inherited.tsx';
 import { lazyPart } from '../../ui/lazy-part.ts';
 
-const InheritedValue = lazyPart(async () => (await import('../../inheritance/inherited-value.tsx')).InheritedValue);
+const Origin = lazyPart(async () => (await import('../../inheritance/origin.tsx')).Origin);
 
 const NUMBER = /^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?$/;
 
@@ -39,6 +38,10 @@ export interface CellValue {
   readonly type: EntryType;
   /** Whether the key is missing although a policy requires it. */
   readonly required?: boolean | undefined;
+  /** Whether the table knows that a source has the key. */
+  readonly isOffered?: boolean | undefined;
+  /** What an override starts from: the inherited value, unless that would copy a secret. */
+  readonly start?: string | undefined;
 }
 
 /** Collects the edits of a table for one review. */
@@ -62,40 +65,31 @@ export interface ValueCellProps {
 
 /** A value on one line that is edited in place. Secrets are shown on request. */
 export function ValueCell({ cell: given, name, tabIndex, editing }: ValueCellProps): ReactElement {
-  const { entries, unknown } = useInherited();
-  const inherited = entries.get(editId(given));
-  const cell = given.stored === null && inherited !== undefined ? { ...given, type: inherited.type } : given;
   const place = useRef<HTMLSpanElement>(null);
   const [typing, setTyping] = useState(false);
-  const unsaved = editing?.pending.get(editId(cell))?.after?.value;
-  const value = unsaved ?? cell.stored?.value;
-  const secret = isSecretKey(useMasks(cell.namespace), cell.key, value ?? inherited?.value);
+  const unsaved = editing?.pending.get(editId(given))?.after?.value;
+  const { cell, value, offered, secret, isRestricted, isUnknown } = useResolvedCell(given, unsaved);
   const leave = (refocus: boolean): void => {
     if (!refocus) return setTyping(false);
     flushSync(() => setTyping(false));
     place.current?.querySelector('button')?.focus();
   };
-  if (value === undefined && !typing) {
-    if (unknown.includes(cell.namespace)) return <Badge className="border-dashed">Unknown</Badge>;
-    if (inherited !== undefined)
-      return <InheritedCell {...{ cell, name, tabIndex, editing, inherited }} isSecret={secret} onType={() => setTyping(true)} />;
-  }
-  if (cell.stored?.restricted === true && unsaved === undefined)
-    return (
-      <Link href={paths.entry(cell.namespace, cell.key)} tabIndex={tabIndex} className="relative z-1 flex h-7 flex-1 items-center">
-        <RestrictedTag />
-      </Link>
-    );
+  if (value === undefined && !typing && isUnknown) return <Badge className="border-dashed">Unknown</Badge>;
   const shown = <ShownValue cell={cell} name={name} tabIndex={tabIndex} editing={editing} value={value} onType={() => setTyping(true)} />;
   return (
     <span
       ref={place}
       className={cx(
         '-mx-1.5 flex h-7 min-w-0 flex-1 items-center rounded-sm px-1.5',
+        offered !== undefined && '@container',
         unsaved !== undefined && 'bg-accent-wash ring-1 ring-accent/50 ring-inset has-data-fault:bg-bad-wash has-data-fault:ring-bad',
       )}
     >
-      {typing && editing !== undefined ? (
+      {isRestricted ? (
+        <Link href={paths.entry(cell.namespace, cell.key)} tabIndex={tabIndex} className="relative z-1 flex h-7 flex-1 items-center">
+          <RestrictedTag />
+        </Link>
+      ) : typing && editing !== undefined ? (
         <CellInput cell={cell} name={name} unsaved={unsaved} onChange={editing.onChange} onLeave={leave} />
       ) : secret && value !== undefined ? (
         <SecretLine entryKey={name} tabIndex={tabIndex}>
@@ -104,41 +98,40 @@ export function ValueCell({ cell: given, name, tabIndex, editing }: ValueCellPro
       ) : (
         shown
       )}
-      {inherited === undefined || typing ? null : (
-        <span title={`Overrides ${inherited.namespace}`} className="relative z-1 ml-2 flex">
-          <Badge>Overrides</Badge>
-        </span>
+      {offered === undefined || typing ? null : (
+        <Suspense>
+          <span className="ml-auto pl-3 @max-[7rem]:hidden" />
+          <Origin consumer={cell.namespace} entry={offered} isOverridden={(unsaved ?? cell.stored) !== null} tabIndex={tabIndex} />
+        </Suspense>
       )}
       {unsaved === undefined ? null : <SchemaMark cell={cell} value={unsaved} />}
     </span>
   );
 }
 
-/** Overriding starts from the inherited value, unless that would copy a secret. */
-function InheritedCell({
-  cell,
-  editing,
-  inherited,
-  onType,
-  ...named
-}: ValueCellProps & { readonly inherited: InheritedEntry; readonly isSecret: boolean; readonly onType: () => void }): ReactElement {
-  const router = useRouter();
-  const { type, value = '', restricted } = inherited;
-  const isSecret = named.isSecret || inherited.secret === true;
-  const override = (): void => {
-    if (restricted === true) return router.push(paths.newEntry(cell.namespace, cell.key));
-    const isOneLine = (type === 'text' || type === 'number') && value === previewOf(value);
-    if (!isSecret) editing?.onChange(cell, value);
-    if (isOneLine) onType();
-    else if (isSecret) editing?.onOpen(cell);
+interface ResolvedCell extends Readonly<Record<'secret' | 'isRestricted' | 'isUnknown', boolean>> {
+  readonly cell: CellValue;
+  /** Unsaved, own or inherited. */
+  readonly value: string | undefined;
+  readonly offered: InheritedEntry | undefined;
+}
+
+function useResolvedCell(given: CellValue, unsaved: string | undefined): ResolvedCell {
+  const { entries, unknown } = useInherited();
+  const offered = entries.get(editId(given));
+  const inherited = given.stored === null ? offered : undefined;
+  const shown = given.stored ?? inherited;
+  const value = unsaved ?? shown?.value;
+  const secret = isSecretKey(useMasks(given.namespace), given.key, value) || inherited?.secret === true;
+  const start = secret ? '' : (inherited?.value ?? '');
+  return {
+    cell: inherited === undefined ? given : { ...given, type: inherited.type, start, truncated: start !== previewOf(start) },
+    value,
+    offered,
+    secret,
+    isRestricted: shown?.restricted === true && unsaved === undefined,
+    isUnknown: shown === undefined && (unknown.includes(given.namespace) || given.isOffered === true),
   };
-  return (
-    <Suspense>
-      <InheritedValue {...named} isSecret={isSecret} entry={inherited} onOverride={editing && override}>
-        <PlainValue value={previewOf(value)} type={type} />
-      </InheritedValue>
-    </Suspense>
-  );
 }
 
 /** Marks an unsaved value that violates a schema. */
@@ -225,7 +218,7 @@ interface CellInputProps extends Pick<ValueCellProps, 'cell' | 'name'>, Pick<Cel
 function CellInput({ name, onChange, onLeave, ...current }: CellInputProps): ReactElement {
   // The edit stays bound to the version that the user started from, even if the table is updated meanwhile.
   const [{ cell, unsaved }] = useState(current);
-  const [typed, setTyped] = useState(unsaved ?? cell.stored?.value ?? '');
+  const [typed, setTyped] = useState(unsaved ?? cell.stored?.value ?? cell.start ?? '');
   const valueOf = (input: string): string | undefined =>
     cell.type !== 'number' ? input : NUMBER.test(input.trim()) ? input.trim() : undefined;
   const invalid = typed !== '' && valueOf(typed) === undefined;

@@ -57,7 +57,7 @@ export function ValueDialog({ cell, editing, onClose }: ValueDialogProps): React
         ) : (
           <Secret namespace={cell.namespace} entryKey={cell.key} values={[whole.stored?.value]} takesFocus>
             <CodeEditor
-              value={typed ?? whole.stored?.value ?? ''}
+              value={typed ?? whole.stored?.value ?? whole.start ?? ''}
               type={whole.type}
               readOnly={false}
               label="Value"

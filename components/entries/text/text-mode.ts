@@ -63,7 +63,9 @@ export async function editsOfText(
   original: string,
   edited: string,
   entries: readonly Entry[],
+  inherited: readonly Entry[] = [],
 ): Promise<readonly Edit[]> {
+  const offered = new Map(inherited.map((entry) => [entry.key, entry]));
   const [was, is] = [parse(original), parse(edited)];
   const current = new Map(entries.map((entry) => [entry.key, entry]));
   const edits: Edit[] = [];
@@ -75,7 +77,7 @@ export async function editsOfText(
       namespace,
       key,
       before: entry === undefined ? null : storedOf(entry),
-      after: wanted === undefined ? null : await contentOf(key, wanted, entry),
+      after: wanted === undefined ? null : await contentOf(key, wanted, entry ?? offered.get(key)),
       warning: entry === undefined && was.has(key) ? DELETED_SINCE : undefined,
     });
   }

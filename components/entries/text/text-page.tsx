@@ -27,6 +27,8 @@ import type { Entry } from '../../../lib/contract/model.ts';
 import { isSecretKey, masksAmong } from '../../../lib/contract/secrets.ts';
 import { wholeQuery } from '../queries/compare.ts';
 import { metaOf, reaches } from '../../shell/queries/newest.ts';
+import { useInheritedIn } from '../../inheritance/inherited.tsx';
+import { pluralize } from '../../ui/format.ts';
 import { NamespaceHeader } from '../namespace-header.tsx';
 import { VersionLine } from '../version-line.tsx';
 
@@ -58,6 +60,8 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
   const policy = useEnvironment(namespace);
   const masks = useMemo(() => masksAmong(policy, entries), [policy, entries]);
   const writes = useMay('editor', namespace);
+  const own = new Set(entries.map(({ key }) => key));
+  const inherited = [...useInheritedIn([namespace]).entries.values()].filter(({ key }) => !own.has(key));
   // The time of the newest entry serves as the version of the text: later entries are concurrent changes. Saves that were added to
   // the response do not count, because changes before them may be missing.
   const base = useMemo(
@@ -81,7 +85,7 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
       const warnings = new Map(
         entries.filter(({ updatedAt }) => updatedAt > start.version).map(({ key, updatedBy }) => [key, changedSinceText(updatedBy)]),
       );
-      const edits = (await editsOfText(namespace, start.value, draft.value, entries)).map((edit) => ({
+      const edits = (await editsOfText(namespace, start.value, draft.value, entries, inherited)).map((edit) => ({
         ...edit,
         warning: warnings.get(edit.key) ?? edit.warning,
       }));
@@ -101,6 +105,9 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
       <div className="flex min-h-13 flex-wrap items-center gap-2 border-b px-4 py-2">
         <p className="min-w-56 flex-1 text-sm text-ink-soft">
           Every entry as YAML. Remove a line to delete its key. Masked secrets stay unchanged.
+          {inherited.length === 0
+            ? null
+            : ` ${pluralize(inherited.length, 'inherited value is', 'inherited values are')} not listed: add a line to override one.`}
         </p>
         {isDirty(draft) ? (
           <Button

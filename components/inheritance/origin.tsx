@@ -1,0 +1,73 @@
+'use client';
+
+import type { QueryKey } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import { covers } from '../../lib/contract/scope.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { paths } from '../shell/paths.ts';
+import { ReadNotices } from '../shell/reads/read-notices.tsx';
+import type { ReadState } from '../shell/reads/read-state.ts';
+import { Link } from '../ui/link.tsx';
+
+const LABEL = 'max-w-1/2 shrink-0 truncate font-sans text-2xs leading-6 text-ink-faint @max-[7rem]:hidden';
+
+/** Returns whether the user may open a namespace. The reader of a consumer may not know its sources. */
+export function useMayRead(): (namespace: string) => boolean {
+  const { grants } = useConsole().session;
+  return (namespace) => grants.some(({ scope }) => covers(scope, namespace));
+}
+
+/** The part of a source's name that its consumer lacks: `shared` for `shop/shared/prod` in `shop/cart/prod`. */
+function shortName(source: string, consumer: string): string {
+  const known = consumer.split('/');
+  return (
+    source
+      .split('/')
+      .filter((segment) => !known.includes(segment))
+      .join('/') || source
+  );
+}
+
+export interface OriginProps {
+  readonly consumer: string;
+  /** Of the source. */
+  readonly entry: { readonly namespace: string; readonly key: string };
+  readonly isOverridden?: boolean | undefined;
+  /** null inside another link. */
+  readonly tabIndex?: number | null | undefined;
+}
+
+/** Names the source of a value, and links to its entry there. */
+export function Origin({ consumer, entry: { namespace, key }, isOverridden = false, tabIndex }: OriginProps): ReactElement {
+  const text = `${isOverridden ? 'overrides' : 'from'} ${shortName(namespace, consumer)}`;
+  const title = `${isOverridden ? 'Overrides' : 'Inherited from'} ${namespace}`;
+  return useMayRead()(namespace) && tabIndex !== null ? (
+    <Link
+      href={paths.entry(namespace, key)}
+      title={title}
+      tabIndex={tabIndex}
+      className={`${LABEL} relative z-1 underline underline-offset-2 hover:text-accent`}
+    >
+      {text}
+    </Link>
+  ) : (
+    <span title={title} className={LABEL}>
+      {text}
+    </span>
+  );
+}
+
+interface TroubleProps extends ReadState {
+  readonly namespace: string;
+  readonly queryKey: QueryKey;
+  readonly isLoaded: boolean;
+}
+
+export function InheritedTrouble({ namespace, queryKey, isLoaded, ...state }: TroubleProps): ReactElement {
+  return (
+    <section aria-label={`Inherited values of ${namespace}`} className="flex flex-col gap-2 px-4 py-3 text-sm">
+      The inherited values of {namespace} {isLoaded ? 'may be outdated' : 'are not shown'}.
+      <ReadNotices state={state} queryKey={queryKey} data={isLoaded ? {} : undefined} />
+    </section>
+  );
+}

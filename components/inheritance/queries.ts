@@ -1,0 +1,32 @@
+import type { UseQueryOptions } from '@tanstack/react-query';
+import type { Answer } from '../../lib/client/types.ts';
+import type { InheritedList } from '../../lib/contract/schemas/entries.ts';
+import { keys } from '../shell/queries/keys.ts';
+import type { Reader } from '../shell/queries/reader.ts';
+import { failuresOf } from '../shell/queries/retry.ts';
+
+/** A reader of a consumer may get no events of its sources. */
+export const POLL_MS = 5000;
+
+/** `offered`: what the sources have. `layers`: own and overridden entries too. `review`: the same, which never waits for a lagging node. */
+export type InheritedKind = 'offered' | 'layers' | 'review';
+
+export type InheritedRead = Answer<InheritedList> & { readonly namespace: string };
+
+export function inheritedQuery(
+  reader: Reader,
+  namespace: string,
+  sources: readonly string[],
+  kind: InheritedKind,
+): Pick<UseQueryOptions<InheritedRead>, 'queryKey' | 'queryFn'> {
+  return {
+    queryKey: [...keys.inherited(), namespace, kind, sources],
+    queryFn: async ({ client, queryKey, signal }) => {
+      const options = reader.options(kind === 'review' ? null : failuresOf(client, queryKey));
+      return {
+        namespace,
+        ...(await reader.client.inheritance.list(namespace, { ...options, layers: kind !== 'offered' || undefined, signal })),
+      };
+    },
+  };
+}

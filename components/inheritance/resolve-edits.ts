@@ -1,0 +1,76 @@
+/** What edits of own entries mean for the values that programs get. */
+import { type Content, type Edit, editId } from '../../lib/changes/edit.ts';
+import { type WriteOrder, writeOrder } from '../../lib/changes/write-order.ts';
+import type { PolicyOf } from '../../lib/contract/policy.ts';
+import { type Layers, type Outcome, type ResolvedChange, resolveChanges } from '../../lib/contract/resolution.ts';
+import { type LinkedEntry, ResolvedMasking } from '../../lib/contract/resolved-masking.ts';
+
+/** An edit as a review shows it. A side without an own entry has the inherited value, so it must never be written. */
+export interface ShownEdit extends Edit {
+  /** Names the source of that value. */
+  readonly origin?: string | undefined;
+}
+
+export interface ResolvedEdits {
+  readonly edits: readonly ShownEdit[];
+  /** Keys that are not edited in a consumer, and get their value from another source than before. */
+  readonly effects: readonly ShownEdit[];
+  readonly outcomes: ReadonlyMap<string, Outcome<LinkedEntry>>;
+  readonly order: WriteOrder;
+}
+
+function contentOf({ value, type = 'text' }: LinkedEntry): Content & { readonly version: string } {
+  return { value: value ?? '', type, version: '', restricted: value === undefined };
+}
+
+/** @param others edits that belong to the same change, and are saved or proposed separately */
+export function resolveEdits(
+  { links, entries }: Layers<LinkedEntry>,
+  policyOf: PolicyOf,
+  edits: readonly Edit[],
+  others: readonly Edit[],
+): ResolvedEdits {
+  const changes = [...others, ...edits].map(({ namespace, key, after, secret }) => {
+    if (after === null) return { op: 'delete' as const, namespace, key };
+    const value = after.restricted === true ? undefined : after.value;
+    return { op: 'put' as const, entry: { namespace, key, type: after.type, value, secret: secret || undefined } };
+  });
+  const keys = new Set([...others, ...edits].map(({ key }) => key));
+  const layers = { links, entries: [...entries].filter(({ key }) => keys.has(key)) };
+  const outcomes = resolveChanges<LinkedEntry>(layers, changes);
+  const masking = new ResolvedMasking(policyOf, [...entries, ...changes.flatMap(({ entry }) => entry ?? [])]);
+  const shown = (edit: Edit, change: ResolvedChange<LinkedEntry> | undefined): ShownEdit => {
+    const { namespace } = edit;
+    const [was, is] = [edit.before === null ? change?.before : null, edit.after === null ? change?.after : null].map((entry) =>
+      entry?.namespace === namespace ? null : entry,
+    );
+    if (change === undefined || (!was && !is)) return edit;
+    const instead = was ? `, instead of ${was.namespace}` : '';
+    return {
+      ...edit,
+      before: was ? contentOf(was) : edit.before,
+      after: is ? contentOf(is) : edit.after,
+      origin: is ? `Then inherited from ${is.namespace}${instead}` : `Overrides the value of ${was?.namespace}`,
+      secret: edit.secret === true || masking.in(namespace, change) === 'whole',
+      warning: edit.warning ?? masking.warning(namespace, change) ?? undefined,
+    };
+  };
+  const edited = new Set([...others, ...edits].map(editId));
+  const effects = [...outcomes].flatMap(([namespace, outcome]) =>
+    outcome.changes().flatMap((change) => {
+      const { key, effect, before, after } = change;
+      const isMoved =
+        keys.has(key) && effect === 'changed' && before?.namespace !== after?.namespace && !edited.has(editId({ namespace, key }));
+      return isMoved ? shown({ namespace, key, before: null, after: null }, change) : [];
+    }),
+  );
+  const sources = [...new Set([...others, ...edits].map(({ namespace }) => namespace))].filter(
+    (one) => policyOf(one)?.sharedWith !== undefined,
+  );
+  return {
+    edits: edits.map((edit) => shown(edit, outcomes.get(edit.namespace)?.at(edit.key))),
+    effects,
+    outcomes,
+    order: writeOrder<LinkedEntry>(layers, changes, sources),
+  };
+}

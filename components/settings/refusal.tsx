@@ -1,0 +1,55 @@
+'use client';
+
+import { useMutation, useQueryClient } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import { updatePolicy } from '../policies/policy-writes.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { paths } from '../shell/paths.ts';
+import { useMayIn } from '../shell/permissions.ts';
+import { keys } from '../shell/queries/keys.ts';
+import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
+import { Button, buttonStyle } from '../ui/button.tsx';
+import { Link } from '../ui/link.tsx';
+import { Notice } from '../ui/notice.tsx';
+import { toast } from '../ui/toast.ts';
+
+const ACTION = `${buttonStyle({ size: 'sm' })} h-auto min-h-7 shrink whitespace-normal`;
+
+/** Why the policy of a path is refused. If a source has to change first, it offers that step. */
+export function Refusal({ path, message }: { readonly path: string; readonly message: string }): ReactElement {
+  const { reader } = useConsole();
+  const [queries, may] = [useQueryClient(), useMayIn()];
+  const [, unshared] = /^(\S+) is not shared with /.exec(message) ?? [];
+  const [, demand, lax] = / requires (.+), and its source (\S+) would not/.exec(message) ?? [];
+  const share = useMutation({
+    mutationFn: async (source: string) => {
+      await updatePolicy(reader, source, (policy) => ({ ...policy, sharedWith: [...new Set([...(policy.sharedWith ?? []), path])] }));
+      toast({ title: `${source} is shared with ${path}` });
+      await showAcknowledged(queries, keys.policies());
+      await queries.invalidateQueries({ queryKey: ['policy-preview'] });
+    },
+  });
+  if (unshared !== undefined) {
+    const administers = may('admin', unshared);
+    const action = (
+      <Button className={ACTION} disabled={share.isPending} onClick={() => share.mutate(unshared)}>
+        Share {unshared} with {path}
+      </Button>
+    );
+    return (
+      <Notice look="bad" live="polite" title={`${unshared} is not shared with ${path}`} actions={administers ? action : undefined}>
+        {share.error?.message ??
+          (administers
+            ? `Sharing takes effect at once. Once they are linked, readers of ${path} see its values.`
+            : `Check the name, or ask its administrator to add ${path} under “Shared with” in its Settings.`)}
+      </Notice>
+    );
+  }
+  const stricter =
+    lax === undefined || lax === path || !may('admin', lax) ? undefined : (
+      <Link href={paths.settings(lax)} className={ACTION}>
+        Require {demand} in {lax} first
+      </Link>
+    );
+  return <Notice look="bad" live="polite" title={message.startsWith(path) ? message : `${path}: ${message}`} actions={stricter} />;
+}
