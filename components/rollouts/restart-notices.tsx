@@ -3,7 +3,9 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { conditionLine } from '../../lib/changes/restart-text.ts';
-import type { RestartHold, Restarts } from '../../lib/contract/schemas/restarts.ts';
+import type { RestartHold, Restarts, SourceRestarts } from '../../lib/contract/schemas/restarts.ts';
+import { joinTruncated } from '../../lib/kernel/truncate.ts';
+import { useOpenRequests } from '../shell/queries/use-open-requests.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
 import { useMay } from '../shell/permissions.ts';
@@ -24,7 +26,7 @@ export function RestartNotices({ namespace, restarts }: RestartNoticesProps): Re
   const { holds, counts } = restarts;
   const lines = (['fallback', 'held', 'waiting'] as const).flatMap((condition) => conditionLine(restarts, condition) ?? []);
   return (
-    <section aria-label={`Restarts in ${namespace}`} className="flex flex-col gap-2 break-words">
+    <section aria-label={`Restarts in ${namespace}`} className="flex flex-col gap-2 break-words empty:hidden">
       {holds.slice(0, HOLDS_SHOWN_MAX).map((hold) => (
         <HoldNotice key={`${hold.service} ${hold.kind} ${hold.since}`} hold={hold} />
       ))}
@@ -41,8 +43,20 @@ export function RestartNotices({ namespace, restarts }: RestartNoticesProps): Re
           {lines.join('. ')}.
         </Notice>
       )}
+      {restarts.sources?.map((source) => (
+        <SourceNotice key={source.namespace} source={source} />
+      ))}
     </section>
   );
+}
+
+/** A rollout of a source whose request the user does not see, or its holds. */
+function SourceNotice({ source: { namespace, rollout, heldServices } }: { readonly source: SourceRestarts }): ReactElement | null {
+  const isListed = useOpenRequests().some((one) => one.namespace === namespace && one.number === rollout);
+  if (heldServices.length > 0)
+    return <Notice look="bad" title={`On hold after a change of ${namespace}: ${joinTruncated(heldServices, HOLDS_SHOWN_MAX)}`} />;
+  if (rollout === null || isListed) return null;
+  return <Notice look="info" title={`${namespace} #${rollout} is being rolled out, so some instances may run other inherited values`} />;
 }
 
 function HoldNotice({ hold: { namespace, service, status } }: { readonly hold: RestartHold }): ReactElement {

@@ -24,7 +24,7 @@ export function RestartsBar({
   const { reader } = useConsole();
   const results = useQueries({ queries: namespaces.slice(0, NAMESPACES_MAX).map((namespace) => restartsQuery(reader, namespace)) });
   return (
-    <div className={cx('flex flex-col gap-2 empty:hidden', className)}>
+    <div className={cx('flex flex-col gap-2 not-has-[section>*]:hidden', className)}>
       <Suspense>
         {namespaces.map((namespace, at) => {
           const restarts = results[at]?.data?.data;

@@ -8,7 +8,7 @@ export const BUSY_MS = 2000;
 const IDLE_MS = 10_000;
 
 export function isNotable(restarts: Restarts | undefined): restarts is Restarts {
-  return restarts !== undefined && restarts.holds.length + restarts.instances.length > 0;
+  return restarts !== undefined && restarts.holds.length + restarts.instances.length + (restarts.sources?.length ?? 0) > 0;
 }
 
 /**

@@ -81,8 +81,8 @@ export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; rea
           )}
         </Field>
       )}
-      {guarded.map(({ path, typed, set }) => (
-        <TypedName key={path} label={`${path} is protected, and loses many keys. Type its name to confirm`} value={typed} onChange={set} />
+      {guarded.map(({ path, why, typed, set }) => (
+        <TypedName key={path} label={`${why}. Type its name to confirm`} value={typed} onChange={set} />
       ))}
       <div className="flex flex-wrap items-center gap-2">
         <Button look="primary" aria-disabled={isBlocked} onClick={save}>

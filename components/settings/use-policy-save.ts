@@ -34,15 +34,18 @@ export interface PolicySave {
   readonly error: Error | null;
   /** The reason for a change of links that bypasses a review; null if none is needed. */
   readonly emergency: { readonly reason: string; readonly set: (reason: string) => void } | null;
-  /** Namespaces whose names have to be typed, because many protected keys are lost. */
-  readonly guarded: readonly { readonly path: string; readonly typed: string; readonly set: (name: string) => void }[];
+  /** Namespaces whose names have to be typed. */
+  readonly guarded: readonly (Confirmation & { readonly typed: string; readonly set: (name: string) => void })[];
   readonly save: () => void;
 }
 
 function findingsOf({ edited, change }: Preview): readonly string[] {
   if (change === undefined) return [];
   const { weaker, warnings = [], approvers, mismatches } = change;
-  const findings = [...weaker.map((what) => (what.includes(' is shared with ') ? what : `Weaker: ${what}`)), ...warnings];
+  const findings = [
+    ...weaker.map((what) => (/ is (?:shared with|unlinked from|taken away from) /.test(what) ? what : `Weaker: ${what}`)),
+    ...warnings,
+  ];
   if (approvers !== undefined && JSON.stringify(edited.policy.review) !== JSON.stringify(edited.stored.review))
     findings.push(`${pluralize(approvers, 'user', 'users')} could approve in ${edited.path}. The author of a request does not count`);
   if (mismatches === undefined || (mismatches.count === 0 && mismatches.complete)) return findings;
@@ -69,6 +72,17 @@ function valueChangesOf({ edited, change }: Preview): readonly string[] {
       ];
 }
 
+interface Confirmation {
+  readonly path: string;
+  readonly why: string;
+}
+
+function confirmationOf({ edited: { path }, change }: Preview): readonly Confirmation[] {
+  const cut = change?.unlinked?.count;
+  if (cut !== undefined) return [{ path, why: `${pluralize(cut, 'namespace stops', 'namespaces stop')} inheriting from ${path} at once` }];
+  return change?.links?.protected === true ? [{ path, why: `${path} is protected, and loses many keys` }] : [];
+}
+
 function conditionOf({ revision }: EditedPolicy): { readonly ifNoneMatch: '*' } | { readonly ifMatch: string } {
   return revision === null ? { ifNoneMatch: '*' } : { ifMatch: String(revision) };
 }
@@ -87,8 +101,9 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
   }, [content]);
   const reload = async (): Promise<void> => queries.invalidateQueries({ queryKey: keys.policies() });
   const dryRun = async (one: EditedPolicy): Promise<Preview> => {
+    const unlink = one.changed.includes('sharedWith') || undefined;
     try {
-      return { edited: one, change: (await policies.put(one.path, one.policy, { ...conditionOf(one), dryRun: true })).data };
+      return { edited: one, change: (await policies.put(one.path, one.policy, { ...conditionOf(one), dryRun: true, unlink })).data };
     } catch (error) {
       if (isConfmanError(error, 'version-conflict')) void reload();
       return { edited: one, error: error as Error };
@@ -104,11 +119,11 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
   });
   const previews = isValid ? (data ?? []) : [];
   const [reason, setReason] = useState('');
-  const isEmergency = previews.some(({ change }) => change?.links?.emergency === true);
+  const isEmergency = previews.some(({ change }) => change?.links?.emergency === true || change?.unlinked?.emergency === true);
   const emergency = isEmergency ? reason.trim() : undefined;
   const [typed, setTyped] = useState<ReadonlyMap<string, string>>(new Map());
-  const guarded = previews.flatMap(({ edited: { path }, change }) => (change?.links?.protected === true ? path : []));
-  const isReady = isValid && emergency !== '' && guarded.every((path) => typed.get(path) === path);
+  const guarded = previews.flatMap(confirmationOf);
+  const isReady = isValid && emergency !== '' && guarded.every(({ path }) => typed.get(path) === path);
   const mutation = useMutation({
     mutationFn: async () => {
       // Entries and other policies may have changed since the preview. Counts alone do not matter: scans have a time limit.
@@ -123,9 +138,15 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
       const lagging = new Set<string>();
       const saved: string[] = [];
       // A rule that moves between paths is added before it is removed.
-      for (const { edited: one } of all.toSorted((a, b) => (a.change?.weaker.length ?? 0) - (b.change?.weaker.length ?? 0))) {
-        const confirm = guarded.includes(one.path) ? one.path : shown.size > 0;
-        const write = policies.put(one.path, one.policy, { ...conditionOf(one), confirm, emergency });
+      for (const { edited: one, change } of all.toSorted((a, b) => (a.change?.weaker.length ?? 0) - (b.change?.weaker.length ?? 0))) {
+        const isNamed = guarded.some(({ path }) => path === one.path);
+        const unlink = (isNamed && change?.unlinked !== undefined) || undefined;
+        const write = policies.put(one.path, one.policy, {
+          ...conditionOf(one),
+          confirm: isNamed ? one.path : shown.size > 0,
+          emergency,
+          unlink,
+        });
         const { data: made } = await (saved.length === 0 ? write : afterSteps(`Saved: ${saved.join(', ')}. ${one.path}:`, write));
         saved.push(one.path);
         for (const group of made.pending) lagging.add(group);
@@ -146,7 +167,8 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
     findings: previews.flatMap((one) => [...findingsOf(one), ...valueChangesOf(one)]),
     isPending: mutation.isPending,
     isBlocked: !isReady || mutation.isPending,
-    guarded: guarded.map((path) => ({
+    guarded: guarded.map(({ path, why }) => ({
+      why,
       path,
       typed: typed.get(path) ?? '',
       set: (name) => setTyped(new Map(typed).set(path, name.trim())),

@@ -15,7 +15,7 @@ const click = async (page: Page, name: string | RegExp): Promise<void> => page.g
 async function linked(api: Api, namespace: string, policy: Policy = {}): Promise<Record<'staging' | 'prod' | 'source', string>> {
   for (const stage of ['staging', 'prod']) {
     const [source, consumer] = [`${namespace}/shared/${stage}`, `${namespace}/shop/${stage}`];
-    await api.fill(source, { broker: `amqp://${stage}`, level: 'error', retries: 3 });
+    await api.fill(source, { broker: `amqp://${stage}`, level: 'error', pool: 3 });
     await api.fill(consumer, { port: stage === 'prod' ? 80 : 81 });
     await api.client.policies.put(source, { sharedWith: [consumer] });
     await api.client.policies.put(consumer, { ...policy, inherits: [source] });
@@ -26,22 +26,22 @@ async function linked(api: Api, namespace: string, policy: Policy = {}): Promise
 test('compares resolved values, and promotes onto an inherited one only if it is selected', async ({ as, api, namespace }) => {
   const { staging, prod, source } = await linked(api, namespace);
   await api.fill(staging, { level: 'info' });
-  await api.fill(prod, { retries: 10 });
+  await api.fill(prod, { pool: 10 });
   await api.fill(source, { region: 'eu' });
   const page = await as('editor', { at: paths.compare(staging, prod) });
   const [{ review: dialog, diff }, row] = [new EntryPage(page), page.getByRole('row')];
   await expect(row.filter({ hasText: 'level' })).toContainText('infoerrorfrom sharedDifferent');
-  await expect(row.filter({ hasText: 'retries' })).toContainText('3from shared10Different');
+  await expect(row.filter({ hasText: 'pool' })).toContainText('3from shared10Different');
   await expect(page.getByRole('checkbox', { name: 'Select region' })).toBeDisabled();
   await page.getByRole('checkbox', { name: 'Select all' }).check();
   await expect(page.getByRole('button', { name: 'Promote 1 change to prod' })).toBeVisible();
   await expectAccessible(page);
-  for (const key of ['level', 'retries']) await page.getByRole('checkbox', { name: `Select ${key}` }).check();
+  for (const key of ['level', 'pool']) await page.getByRole('checkbox', { name: `Select ${key}` }).check();
   await click(page, 'Promote 3 changes to prod');
   await expect(diff).toContainText(`Changedlevelerror → infoOverrides the value of ${source}`);
   await dialog.getByRole('button', { name: /^Save/ }).click();
   await expect(dialog).toBeHidden();
-  expect(await api.values(prod)).toEqual({ level: 'info', port: '81', retries: '3' });
+  expect(await api.values(prod)).toEqual({ level: 'info', port: '81', pool: '3' });
 
   await page.goto(paths.entry(prod, 'level'));
   await api.client.config.delete(staging, 'level');
@@ -52,8 +52,8 @@ test('the page of an inherited key shows its value, leads to its source, and ove
   const { prod, source } = await linked(api, namespace);
   const page = await as('editor', { at: paths.service(`${namespace}/shop`) });
   const entry = new EntryPage(page);
-  await page.getByRole('link', { name: 'retries', exact: true }).click();
-  await expect(page.getByRole('link', { name: `Edit in ${source}` })).toHaveAttribute('href', paths.entry(source, 'retries'));
+  await page.getByRole('link', { name: 'pool', exact: true }).click();
+  await expect(page.getByRole('link', { name: `Edit in ${source}` })).toHaveAttribute('href', paths.entry(source, 'pool'));
   await expect(entry.editor).toHaveText('3');
   await expectAccessible(page);
   await click(page, 'Override');
@@ -63,7 +63,7 @@ test('the page of an inherited key shows its value, leads to its source, and ove
   await entry.save.click();
   await expect(page.getByRole('main')).toContainText('revision 1');
   await expect(page.getByRole('main')).toContainText('overrides shared');
-  expect(await api.entry(prod, 'retries')).toMatchObject({ value: '5', type: 'number' });
+  expect(await api.entry(prod, 'pool')).toMatchObject({ value: '5', type: 'number' });
 });
 
 test('import, text, revert and restore review the resolved value, with the inherited type', async ({ as, api, namespace }) => {
@@ -77,7 +77,7 @@ test('import, text, revert and restore review the resolved value, with the inher
     await expect(config.dialog).toBeHidden();
   };
   await config.choose('Import');
-  await config.dialog.getByRole('textbox', { name: /^Document/ }).fill('level=error\nretries=many\nzip=20095\n');
+  await config.dialog.getByRole('textbox', { name: /^Document/ }).fill('level=error\npool=many\nzip=20095\n');
   await expect(config.dialog.getByRole('region', { name: 'Preview' })).toContainText('New 0Changed 1Unchanged 1Invalid 1');
   await save('10115 → 20095');
   const { type, version } = await api.entry(prod, 'zip');
@@ -136,6 +136,8 @@ test('marks the cell and the instance that a rollout of a source reaches', async
     }
     await page.goto(paths.clients(prod));
     await expect(page.getByRole('row', { name: /shop-1/ })).toContainText(`Running the candidate of ${source} #1`);
+    const viewer = await as('viewer', { at: paths.namespace(prod) });
+    await expect(viewer.getByRole('main')).toContainText(`${source} #1 is being rolled out`);
   } finally {
     await changeRequests.close(data, {});
     view.close();
@@ -171,4 +173,19 @@ test('Settings says where a source has to become stricter', async ({ as, api, na
   await page.getByRole('checkbox', { name: 'Approval in prod' }).check();
   const link = new SettingsPage(page).unsaved.getByRole('link', { name: `Require 1 approval in ${source} first` });
   await expect(link).toHaveAttribute('href', paths.settings(source));
+});
+
+test('the administrator of a source cuts a link by typing its name, under review with a reason', async ({ as, api, namespace }) => {
+  const { prod, source } = await linked(api, namespace);
+  await api.client.policies.put(source, { sharedWith: [prod], review: { approvals: 1 } }, { confirm: true });
+  await api.client.policies.put(prod, { inherits: [source], required: ['broker'], review: { approvals: 1 } }, { confirm: true });
+  const page = await as('admin', { at: paths.settings(`${namespace}/shared`) });
+  const settings = new SettingsPage(page);
+  await settings.field('prod shared with').fill('');
+  await expect(settings.unsaved).toContainText(`${source} is unlinked from ${prod}`);
+  await settings.unsaved.getByLabel('Reason for the emergency change').fill('Leaked');
+  await expect(settings.unsaved.getByRole('button', { name: 'Confirm and save' })).toBeDisabled();
+  await settings.unsaved.getByLabel('Type its name to confirm').fill(source);
+  await settings.confirm('required keys that are lost there: broker');
+  expect((await api.client.policies.get(prod, { consistency: 'linearizable' })).data.own?.policy).not.toHaveProperty('inherits');
 });

@@ -18,6 +18,9 @@ import { testOnProcesses } from '../support/processes.ts';
 
 const test = testOnProcesses({ nodes: 3 });
 
+// The dry run of a change that needs approval is refused.
+test.use({ tolerated: /status of 403/ });
+
 const SOURCE = 'shared/prod';
 const SERVICES = ['cart', 'search', 'web'];
 const VALUES = { BROKER: 'amqp://one', CACHE: 'redis://one' };
@@ -185,6 +188,16 @@ for (const [where, source] of [
       await expect(entry.freshness).not.toContainText('Includes your change');
       await page.locator('[data-waiting]').first().click();
       await expect(page.getByRole('row', { name: /cache/ })).toHaveCount(0);
+
+      await page.getByRole('button', { name: 'Actions for port' }).click();
+      await page.getByRole('menuitem', { name: `Move prod to ${source}` }).click();
+      await expect(table.dialog).toContainText('Same value');
+      await save();
+      await page.getByRole('link', { name: 'port', exact: true }).click();
+      await expect(main).toContainText(`Inherited from ${source}`);
+      await expect(entry.editor).toHaveText('81');
+      await page.goto(paths.compare(source, consumer));
+      await expect(page.getByRole('row', { name: /broker/ })).toContainText('amqp://newamqp://own');
     } finally {
       await api.holdApply(node, false);
     }
