@@ -58,7 +58,7 @@ test('the page of an inherited key shows its value, leads to its source, and ove
   await expectAccessible(page);
   await click(page, 'Override');
   await entry.replaceValue('5');
-  await entry.reviewButton.click();
+  await page.keyboard.press('Control+s');
   await expect(entry.diff).toContainText('3 → 5');
   await entry.save.click();
   await expect(page.getByRole('main')).toContainText('revision 1');
