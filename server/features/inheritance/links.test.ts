@@ -2,6 +2,7 @@
 import { MESSAGE_CHARS_MAX } from '../../../lib/contract/schemas/common.ts';
 import { expect, test } from 'vitest';
 import type { Policy } from '../../../lib/contract/schemas/policies.ts';
+import { outagesAt } from '../watch/testing/outages.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
 const { bed, client, keyOf } = linksFixture();
@@ -162,6 +163,15 @@ test('an override without a type gets the inherited one, also at a node that has
   expect((await changeRequests.get(data)).data.changes).toMatchObject([{ type: 'number' }]);
   await config.put('shop', 'd', { value: 'many', type: 'text' });
   expect((await config.put('shop', 'd', { value: 'more' })).data.type).toBe('text');
+});
+
+test('an own entry can be changed while the group of the source has no leader', async () => {
+  const { config, changeRequests } = client();
+  await save('shop', LINKED);
+  outagesAt(bed().apis.cluster.engine('n1')).leaderless.add('g');
+  expect((await config.put('shop', 'port', { value: '81' })).data.revision).toBe(2);
+  expect((await config.dryRun('shop', 'port', { value: '82' })).data.resolved).toMatchObject([{ after: { preview: '82' } }]);
+  await changeRequests.create('shop', { title: 'x', operations: [{ op: 'put', key: 'port', value: '82' }] });
 });
 
 test('a protected consumer loses many keys only with a confirmation, by its link or by its source', async () => {

@@ -64,15 +64,20 @@ export async function previewWrite(
   const { reads, rules } = services;
   const sources = rules.sources(namespace);
   if (sources.length === 0) return undefined;
-  const read = async (layer: string, at: number, layers: readonly string[]): Promise<readonly LinkedEntry[]> => {
-    const call = withRestricted({ ...linearizable(caller), via: layers.slice(at + 1) }, 'omit');
+  const all = [...sources, namespace];
+  const read = async (layer: string): Promise<readonly LinkedEntry[]> => {
+    const call = withRestricted({ ...linearizable(caller), via: all.slice(all.indexOf(layer) + 1) }, 'omit');
     const { group, data } = await reads.scan(layer, { type: 'entries', namespace: layer, ...FIRST_PAGE }, call);
     const rest = await Promise.all(
       (data.more ? operations : []).map(async ({ key }) => reads.read(layer, { type: 'entry', namespace: layer, key }, call)),
     );
     return [...data.rows, ...rest.flatMap((one) => one.data ?? [])].map((row) => toEntry(group, row));
   };
-  const layers = { sources, entries: (await Promise.all([...sources, namespace].map(read))).flat() };
+  const own = await read(namespace);
+  const ownKeys = new Set(own.map(({ key }) => key));
+  // Replacing an own entry must not depend on the groups of the sources.
+  const needsSources = operations.some(({ op, key }) => op === 'delete' || (op === 'put' && !ownKeys.has(key)));
+  const layers = { sources, entries: [...(needsSources ? await Promise.all(sources.map(read)) : []).flat(), ...own] };
   const now = resolveIn<LinkedEntry>(namespace, layers);
   const planned = operations.flatMap((operation): LayerChange<LinkedEntry>[] => {
     const { key } = operation;

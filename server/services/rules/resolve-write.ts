@@ -38,6 +38,10 @@ export async function overriddenBy(
 ): Promise<ReadonlyMap<string, LayerEntry>> {
   const puts = operations.filter(({ op }) => op === 'put');
   if (puts.length === 0 || services.rules.sources(namespace).length === 0) return new Map();
-  const changes = (await resolveWrite(services, call, namespace, { namespace, operations: puts })).changes();
+  // Replacing an own entry must not depend on the groups of the sources.
+  const query = { type: 'entryHeads', namespace, keys: puts.map(({ key }) => key) } as const;
+  const own = new Set((await services.reads.read(namespace, query, linearizable(call))).data.map(({ key }) => key));
+  const added = puts.filter(({ key }) => !own.has(key));
+  const changes = added.length === 0 ? [] : (await resolveWrite(services, call, namespace, { namespace, operations: added })).changes();
   return new Map(changes.flatMap(({ key, before }) => (before === null || before.namespace === namespace ? [] : [[key, before] as const])));
 }
