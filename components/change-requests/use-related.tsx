@@ -5,7 +5,7 @@ import { Fragment, type ReactElement, useMemo } from 'react';
 import type { Edit } from '../../lib/changes/edit.ts';
 import type { RequestName } from '../../lib/client/resources/change-requests.ts';
 import type { Answer } from '../../lib/client/types.ts';
-import { dependencyLine } from '../../lib/contract/change-requests.ts';
+import { assumedChanges, dependencyLine } from '../../lib/contract/change-requests.ts';
 import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
 import { type Resolution, useResolution } from '../inheritance/use-resolution.ts';
 import { useConsole } from '../shell/console-provider.tsx';
@@ -66,7 +66,7 @@ export function useRelated(request: ChangeRequest): Relations {
   const names = [awaited, waiting].flatMap((some) => some.slice(0, RELATED_MAX));
   const { related, isLoading } = useQueries({ queries: names.map((name) => requestQuery(reader, name)), combine });
   const all = useMemo(() => editsOf([request]), [request]);
-  const others = useMemo(() => editsOf(related), [related]);
+  const others = useMemo(() => editsOf(related.map((one) => ({ ...one, changes: [...assumedChanges(request, one)] }))), [request, related]);
   const resolution = useResolution(all, others, isPending);
   return {
     resolution: { ...resolution, isLoading: resolution.isLoading || isLoading },

@@ -53,3 +53,19 @@ export function dependenciesOf(description: string): readonly Dependency[] {
     namespaceFault(namespace) === null ? { namespace, number: Number(number), iteration: Number(iteration) } : [],
   );
 }
+
+type Change = { readonly op: string; readonly key: string };
+
+/**
+ * The changes of a related request that the preview of a request assumes. One that only comes later may never be published, so it must hide
+ * no effect: just its deletions that uncover a new value count.
+ */
+export function assumedChanges<C extends Change>(
+  request: { readonly changes: readonly Change[]; readonly waitsFor?: readonly Dependency[] | undefined },
+  related: { readonly namespace: string; readonly number: number; readonly changes: readonly C[] },
+): readonly C[] {
+  if (request.waitsFor?.some(({ namespace, number }) => namespace === related.namespace && number === related.number) === true)
+    return related.changes;
+  const puts = new Set(request.changes.flatMap(({ op, key }) => (op === 'put' ? key : [])));
+  return related.changes.filter(({ op, key }) => op === 'delete' && puts.has(key));
+}

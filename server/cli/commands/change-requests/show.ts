@@ -1,4 +1,5 @@
 /** `requests show`: a change request with its diff and its discussion. */
+import { assumedChanges } from '../../../../lib/contract/change-requests.ts';
 import { type PolicyOf, policyInForce } from '../../../../lib/contract/policy.ts';
 import { masksAmong, secrecyOf } from '../../../../lib/contract/secrets.ts';
 import { type MaskedPair, maskFields } from '../../../../lib/values/mask-fields.ts';
@@ -82,10 +83,10 @@ async function previewOf(connection: Connection, policyOf: PolicyOf, request: Ch
   const waiting = open.filter((one) => isAmong(request, one.waitsFor));
   const others = await mapConcurrently([...open.filter((one) => isAmong(one, waitsFor)), ...waiting], NAMESPACES_AT_ONCE, async (name) => {
     const { data } = await client.changeRequests.get(name, { ...read, restricted: 'omit' });
-    return data.changes.map((operation) => ({ namespace: name.namespace, operation }));
+    return assumedChanges(request, data).map((operation) => ({ namespace: name.namespace, operation }));
   });
   const { rows, notes } = await readPreview(client, read, policyOf, { namespace, operations: changes, others: others.flat() });
-  const text = `This includes the requests that wait for it: ${joinTruncated(waiting.map(nameOf), 5)}`;
+  const text = `This includes the deletions of the requests that wait for it: ${joinTruncated(waiting.map(nameOf), 5)}`;
   return { rows, notes: waiting.length === 0 ? notes : [{ path: namespace, text }, ...notes] };
 }
 

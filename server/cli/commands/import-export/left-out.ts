@@ -1,3 +1,4 @@
+import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import type { Connection } from '../../connect.ts';
@@ -8,15 +9,23 @@ import { readPolicies } from '../../read-policies.ts';
 
 const NAMED_MAX = 5;
 
-/** Says on standard error how many inherited values an export lacks. */
-export async function noteInherited({ io }: Run, { client, read }: Connection, namespaces: readonly string[]): Promise<void> {
-  const options = { ...read, values: false };
+/** Says on standard error how many inherited values an export lacks. The export needs no source, so it does not fail with one. */
+export async function noteInherited({ io }: Run, connection: Connection, namespaces: readonly string[]): Promise<void> {
+  const what = await leftOut(connection, namespaces).catch((error: unknown) => {
+    if (!isConfmanError(error)) throw error;
+    return `any inherited values are left out, and could not be counted (${error.code})`;
+  });
+  if (what !== null) await io.stderr.write(`confman: ${what}; --format with --resolved exports what a program gets\n`);
+}
+
+async function leftOut({ client, read }: Connection, namespaces: readonly string[]): Promise<string | null> {
+  const options = { ...read, values: false, retry: false };
   const linked = new Linked(client, options, await readPolicies(client, read));
   await linked.readConsumers(namespaces);
   const lacking = [...outcomesOf(linked, [])]
     .map(([namespace, outcome]) => ({ namespace, count: outcome.all().filter(({ before }) => before?.namespace !== namespace).length }))
     .filter(({ count }) => count > 0);
-  if (lacking.length === 0) return;
+  if (lacking.length === 0) return null;
   const names = joinTruncated(
     lacking.map(({ namespace }) => namespace),
     NAMED_MAX,
@@ -25,5 +34,5 @@ export async function noteInherited({ io }: Run, { client, read }: Connection, n
     lacking.reduce((sum, { count }) => sum + count, 0),
     'inherited value',
   );
-  await io.stderr.write(`confman: left out ${values} of ${names}; --format with --resolved exports what a program gets\n`);
+  return `left out ${values} of ${names}`;
 }

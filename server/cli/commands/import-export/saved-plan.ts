@@ -106,7 +106,9 @@ export async function savePlan(connection: Connection, plan: CoveringPlan, open:
   const requests = open.map(({ namespace, number }) => ({ namespace, number }));
   const resolved = (plan.resolved ?? [])
     .filter(({ followsSource }) => !followsSource)
-    .flatMap(({ namespaces: all, key, after }) => all.map((one): [string, string, string | null] => [one, key, digestOf(after)]));
+    .flatMap(({ namespaces: all, key, after, secrecy }) =>
+      all.map((one): [string, string, string | null] => [one, key, digestOf(after, secrecy !== 'none')]),
+    );
   const saved: SavedPlan = {
     format: FORMAT,
     cluster: await clusterOf(connection),
@@ -121,8 +123,10 @@ export async function savePlan(connection: Connection, plan: CoveringPlan, open:
   replaceFile(file, `${JSON.stringify(saved, null, 2)}\n`);
 }
 
-function digestOf(entry: LinkedEntry | null): string | null {
-  return entry && hash('sha256', JSON.stringify([entry.type, entry.value ?? [entry.namespace, entry.version]]));
+/** A stored secret is identified by its version, because a digest of its value would confirm a guess. */
+function digestOf(entry: LinkedEntry | null, isSecret: boolean): string | null {
+  const value = isSecret && entry?.version !== undefined ? undefined : entry?.value;
+  return entry && hash('sha256', JSON.stringify([entry.type, value ?? [entry.namespace, entry.version]]));
 }
 
 /** Returns an error for each key that would no longer resolve as the plan has shown, because a source or a link has changed. */
@@ -138,7 +142,10 @@ export function resolvesOtherwise({ resolved = [] }: SavedPlan, { linked, change
     outcomes.has(namespace) ? (outcomes.get(namespace)?.at(key).after ?? null) : ownOf(namespace, key);
   const reason = 'what it inherits has changed since the plan was made: plan again';
   return resolved
-    .filter(([namespace, key, digest]) => isPending.has(key) && digestOf(afterOf(namespace, key)) !== digest)
+    .filter(
+      ([namespace, key, digest]) =>
+        isPending.has(key) && [false, true].every((isSecret) => digestOf(afterOf(namespace, key), isSecret) !== digest),
+    )
     .map(([namespace, key]) => ({ path: `${namespace} ${key}`, reason, exitCode: EXIT.conflict }));
 }
 

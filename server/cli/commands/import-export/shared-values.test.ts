@@ -1,6 +1,8 @@
 /** `plan`, `apply`, `import` and `export` of namespaces that are linked. */
+import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { problem } from '../../../../lib/client/testing/scripted-server.ts';
 import { type Files, pipelineFixture } from '../change-requests/testing/pipeline-fixture.ts';
 
 const p = pipelineFixture();
@@ -120,6 +122,17 @@ test('a request cannot depend on one that its author may not see, or on a cluste
   expect(await p.open()).toEqual([]);
 });
 
+test('a later request cannot make an earlier one look harmless', async () => {
+  await start(HELD, [API, SHARED, WEB]);
+  const after = (namespace: string, number: number): string => `-m 'Later\nDepends-On: ${namespace} #${number} (iteration 1)'`;
+  await p.ok('cat', `rm ${API} CACHE --propose`);
+  await p.ok('cat', `put ${SHARED} CACHE a --propose ${after(API, 1)}`);
+  expect(await p.ok('bob', `requests show ${API} 1`)).not.toContain('= CACHE');
+  await p.ok('cat', `put ${SHARED} DB b --propose`);
+  await p.ok('cat', `put ${WEB} DB c --propose ${after(SHARED, 2)}`);
+  expect(await p.ok('bob', `requests show ${SHARED} 2`)).toContain('Reaches 2 inheriting');
+});
+
 test('the reach and the resolved values are those after the whole plan', async () => {
   await start({ 'api.env': 'T=5', 'shared.env': 'T=5', 'web.env': 'T=5' });
   const text = await plan({ 'api.env': EMPTY, 'shared.env': 'T=500', 'web.env': 'T=5' });
@@ -162,6 +175,14 @@ test.each([`put ${SHARED} CACHE b`, `rm ${SHARED} CACHE`, `policy set ${API} inh
   },
 );
 
+test('a saved plan has nothing by which to confirm a guess of a secret that it only uncovers', async () => {
+  await start({ ...HELD, 'shared.env': 'CACHE=1234' });
+  await p.ok('root', `policy set ${SHARED} secret=CACHE`);
+  await plan({ ...MOVED, 'shared.env': 'CACHE=1234' }, '--out plan.json');
+  expect(readFileSync(p.cli.path('plan.json'), 'utf8')).not.toContain(hash('sha256', JSON.stringify(['text', '1234'])));
+  await p.ok('ci', 'apply plan.json');
+});
+
 test('a saved plan is applied in order and may be repeated, also one of version 0.4.0', async () => {
   await start(HELD);
   const seen = [follow(API), follow(WEB)];
@@ -198,4 +219,14 @@ test('export says what it leaves out, and can include it', async () => {
   expect(await p.run('ci', `${line} --resolved`)).toMatchObject({ stdout: 'CACHE=a\nDB=b\n', stderr: '' });
   expect((await p.run('ci', 'export out --prefix shop')).stderr).toContain(`left out 2 inherited values of ${API}, ${WEB}`);
   expect((await p.run('ci', 'export -n shop/typo --format env --resolved')).code).toBe(3);
+});
+
+test('export does not depend on the sources', async () => {
+  await start(HELD);
+  p.cli.api.intercept = ({ path }) => (path.includes('/inherited') ? problem('internal-error') : null);
+  expect(await p.run('ci', `export -n ${API} --format env`)).toMatchObject({
+    code: 0,
+    stdout: 'CACHE=a\n',
+    stderr: expect.stringContaining('any inherited values are left out') as unknown,
+  });
 });
