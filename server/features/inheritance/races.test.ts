@@ -68,6 +68,19 @@ test('a link is refused for a value that was written while the clients were coun
   await expect(client().policies.put('shop', { ...LINKED, schemas: SCHEMAS })).rejects.toMatchObject({ code: 'schema-mismatch' });
 });
 
+test('a link that is made while its source stops sharing is not removed without `unlink`', async () => {
+  const { policies } = client();
+  await policies.put('base', { sharedWith: ['shared'] });
+  const engine = bed().apis.cluster.engine('n1');
+  const relay = engine.relay.bind(engine);
+  vi.spyOn(engine, 'relay').mockImplementationOnce(async (...args) => {
+    await policies.put('shop', LINKED);
+    return relay(...args);
+  });
+  await expect(client().policies.put('shared', { inherits: ['base'] })).rejects.toMatchObject({ code: 'link-conflict' });
+  expect((await policies.get('shop')).data.own?.policy).toEqual(LINKED);
+});
+
 test('a link reports an invalid value that was written after its validation', async () => {
   beforeCommit(async () => client().config.put('shared', 'broker', { value: 'invalid' }));
   const { data } = await client().policies.put('shop', { ...LINKED, schemas: SCHEMAS });

@@ -208,7 +208,7 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
     delegations = checkDelegations(services, call, edit);
     relinked = await relink(services, call, edit);
     requireConsent(call, path, relinked, input.emergency);
-    const due = await planCuts(services, call, edit);
+    const due = input.unlink ? await planCuts(services, call, edit) : [];
     if (due.length > 0) {
       await cutLinks(services, call, path, due, input.emergency);
       cuts.push(...due);
