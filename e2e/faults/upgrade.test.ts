@@ -81,6 +81,33 @@ async function raisings(node: NodeProcess): Promise<readonly unknown[]> {
   return (json['items'] as readonly Record<string, unknown>[]).map(({ message }) => message);
 }
 
+/** Has an upgraded node send what it can to nodes of the release, which end on a relayed method that they do not know. */
+async function relayToRelease(node: NodeProcess): Promise<void> {
+  const others = cluster.others(node);
+  const expectRunning = (after: string): void => {
+    for (const other of others) expect(other.runs, `${after}: ${other.said.slice(-1000)}`).toBe(true);
+  };
+  const leader = others[0] as NodeProcess;
+  const transfer = { method: 'POST', body: { node: leader.id } };
+  await until('the release leads', async () => (await cluster.api(leader, '/cluster/groups/default/leader', transfer)).status === 200);
+
+  const { json: document } = await cluster.api(node, '/openapi.json');
+  for (const [template, { get }] of Object.entries(document['paths'] as Record<string, { get?: unknown }>)) {
+    if (get === undefined || /event-stream|octet-stream/.test(JSON.stringify(get))) continue;
+    await cluster.api(node, template.replace('{namespace}', 'kept').replaceAll(/\{\w+\}/g, '1'));
+    expectRunning(template);
+  }
+
+  // A node that has not applied a new key asks the leader to authenticate it.
+  await cluster.lab(node, { holdApply: true });
+  const { json, token } = await cluster.api(leader, '/keys', { method: 'POST', body: { name: 'late', role: 'viewer' } });
+  const request = { key: String(json['secret']), headers: { 'x-confman-min-version': String(token), 'x-confman-max-wait': '1s' } };
+  expect((await cluster.api(node, '/session', request)).status).toBe(401);
+  await cluster.lab(node, { holdApply: false });
+  await until('the key works', async () => (await cluster.api(node, '/session', request)).status === 200);
+  expectRunning('a new key');
+}
+
 /** The data of n3 as it was before the level rose, as from a disk that somebody puts back. */
 const aside = (node: NodeProcess): string => `${node.spec.data}.aside`;
 
@@ -108,6 +135,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
         await cluster.ready();
         if (node !== cluster.nodes[0]) continue;
         expect((await setPolicy(node, 'shared', { sharedWith: ['heir'] })).code).toBe(level < INHERITANCE_LEVEL ? 'level-too-low' : null);
+        await relayToRelease(node);
         const agreements = (): number => node.logged('states-equal').filter((line) => String(line['nodes']) === 'n1,n2,n3').length;
         const before = agreements();
         await until('both versions compute the same state hash', () => agreements() > before);

@@ -2,6 +2,7 @@
  * The REST API as one Fastify application. It does not listen: the node's own HTTP server routes requests into it, and the Next.js
  * catch-all route calls it through `inject()`. `ready()` starts its background tasks, and `close()` ends all streams and waits.
  */
+import { setMaxListeners } from 'node:events';
 import type { FastifyBaseLogger, FastifyInstance } from 'fastify';
 import { Authenticator } from '../auth/authenticate.ts';
 import { joinKey } from '../auth/join-proof.ts';
@@ -85,6 +86,8 @@ export function createApi(options: ApiOptions): FastifyInstance {
   const { engine } = options;
   const routes = routeTable(engine.lab !== null);
   const stop = new AbortController();
+  // Every pending request of a background job listens to it.
+  setMaxListeners(0, stop.signal);
   const uses = new KeyUsage((options.sources ?? SYSTEM_SOURCES).nowMs);
   const readAudit = new ReadAudit(engine, (options.sources ?? SYSTEM_SOURCES).tickMs);
   const api = runtimeOf(options, routes, uses, readAudit, stop.signal);

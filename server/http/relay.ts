@@ -6,6 +6,7 @@ import { decodePrincipal, encodePrincipal } from '../auth/principal.ts';
 import type { RelayAnswer, RelayRequest } from '../engine/types.ts';
 import type { Call } from '../services/call.ts';
 import { ServiceError } from '../services/errors.ts';
+import { NODE_METHOD_HEADER } from '../services/late-credentials.ts';
 import { handleRemote } from '../services/routing/remote-handler.ts';
 import { GROUP_METHOD, withAuthenticatedIndex } from '../services/routing/remote.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
@@ -156,7 +157,7 @@ export function unreachable(node: string): ServiceError {
  */
 export function relayHandler(app: FastifyInstance, api: ApiRuntime): (request: RelayRequest) => Promise<RelayAnswer> {
   return async ({ method, url, headers, body, principal }) => {
-    const respond = api.nodeMethods.get(method);
+    const respond = api.nodeMethods.get(headers[NODE_METHOD_HEADER] ?? method);
     if (respond !== undefined) return respond(body);
     if (method === GROUP_METHOD)
       return handleRemote(api.services, { body, principal }, (group, waitedMs, readIndex) =>

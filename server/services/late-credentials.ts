@@ -16,8 +16,9 @@ import type { Call } from './call.ts';
 import { CLUSTER_GROUP } from './routing/placement.ts';
 import type { Routing } from './routing/routing.ts';
 
-/** Method of the relayed request. A node of 0.4.0 or earlier refuses it. */
 export const AUTHENTICATE_METHOD = 'AUTHENTICATE';
+/** Names a method between nodes that no command level announces. As a real method it would end a node up to 0.4.0; this way it gets 404. */
+export const NODE_METHOD_HEADER = 'x-confman-node-method';
 
 const WAITING_MAX = 64;
 const WAITING_PER_SOURCE_MAX = 4;
@@ -66,7 +67,7 @@ export class LateCredentials {
     if (this.#keys.size >= WAITING_MAX || own >= WAITING_PER_SOURCE_MAX) return null;
     this.#waiting.set(source, own + 1);
     // Others may share the outcome, so it does not end when this client leaves.
-    const outcome = this.at(claim, index, { ...request, gone: () => NEVER }).finally(() => {
+    const outcome = this.at(claim, index, { ...request, gone: () => new AbortController().signal }).finally(() => {
       this.#keys.delete(claim.hash);
       const left = (this.#waiting.get(source) ?? 1) - 1;
       if (left === 0) this.#waiting.delete(source);
@@ -103,7 +104,7 @@ export class LateCredentials {
   async #atLeader(claim: Claim, index: number, signal: AbortSignal): Outcome {
     const { engine, lag } = this.#routing;
     const body = Buffer.from(JSON.stringify({ claim, index }));
-    const request = { method: AUTHENTICATE_METHOD, url: '/', headers: {}, body, principal: '{}' };
+    const request = { method: 'POST', url: '/api/v1/none', headers: { [NODE_METHOD_HEADER]: AUTHENTICATE_METHOD }, body, principal: '{}' };
     const outcome = await engine.relay(lag.otherLeader(CLUSTER_GROUP)?.node ?? '', request, { timeoutMs: LEADER_MS_MAX, signal });
     if (outcome.kind !== 'answered' || outcome.answer.status !== 200) return null;
     const found = JSON.parse(Buffer.from(outcome.answer.body).toString()) as Settled | null;
@@ -124,5 +125,3 @@ export class LateCredentials {
     return { status: 200, headers: {}, body: Buffer.from(JSON.stringify(marked)) };
   }
 }
-
-const NEVER = new AbortController().signal;

@@ -1,6 +1,6 @@
 /** Credentials and invitations on a node that applies nothing, and results that the log has twice. */
 import { expect, test, vi } from 'vitest';
-import { AUTHENTICATE_METHOD } from '../../services/late-credentials.ts';
+import { AUTHENTICATE_METHOD, NODE_METHOD_HEADER } from '../../services/late-credentials.ts';
 import { IdentityFixture, PASSWORD, bearer } from './testing/identity-fixture.ts';
 
 const ENTRY = '/namespaces/shop/config/k';
@@ -75,7 +75,7 @@ test('a new key waits for the node if the leader cannot authenticate it', async 
   const relay = vi.spyOn(n2, 'relay').mockResolvedValue({ kind: 'unreachable' });
   const { secret } = await fixture.ok('POST /keys', { name: 'app', role: 'viewer' });
   const parallel = Array.from({ length: 10 }, async () => (await fixture.send(bearer(secret), 'GET /session', undefined, 1)).status);
-  await expect.poll(() => relay.mock.calls.map(([, { method }]) => method)).toEqual([AUTHENTICATE_METHOD]);
+  await expect.poll(() => relay.mock.calls.map(([, { headers }]) => headers[NODE_METHOD_HEADER])).toEqual([AUTHENTICATE_METHOD]);
   n2.holdApply(false);
   expect(new Set(await Promise.all(parallel))).toEqual(new Set([200]));
 });

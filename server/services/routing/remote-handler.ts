@@ -43,7 +43,7 @@ async function toldOf(
     principal: decodePrincipal(principal),
     requestId,
     consistency: { ...consistency, token },
-    gone: () => NEVER,
+    gone: () => new AbortController().signal,
     relayed: true,
   };
   try {
@@ -77,5 +77,3 @@ async function placeOf({ places, map, waits }: Services, target: RemoteRequest['
   const demand = map.demand(group, namespace, call.consistency.mode === 'eventual' ? [] : token);
   return { group, namespace, ...demand, appliedMin: appliedMin ?? demand.appliedMin, unexplained: [] };
 }
-
-const NEVER = new AbortController().signal;
