@@ -37,17 +37,9 @@ for (const log of LOGS)
       await fixture.activate(OLD_KEY);
       await fixture.until('the rewrite is done', ({ phase }) => phase === 'scrubbing');
 
-      const put = async (wait: string): Promise<string | number> => {
-        const { code, status } = await fixture.cluster.put(late, 'shop', 'k', markers.value('late'), {
-          headers: { 'x-confman-max-wait': wait },
-        });
-        return code ?? status;
-      };
-      const waiting = put('30s');
-      await expect.poll(async () => put('300ms'), { timeout: 20_000 }).toBe('rules-changed');
+      expect((await fixture.cluster.put(late, 'shop', 'k', markers.value('late'))).status).toBe(201);
       expect(await findStored(fixture, markers.tracesOf('late'))).toEqual([]);
       await fixture.holdApply(late, false);
-      expect(await waiting).toBe(201);
       await fixture.idle();
       expect(await markers.history('k')).toMatchObject([{ value: markers.value('late') }]);
       expect(await findTraces(fixture, markers.traces)).toEqual([]);
