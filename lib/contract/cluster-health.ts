@@ -1,5 +1,5 @@
 /** Conclusions from the status of a cluster that nodes, CLI and console share. */
-import type { Reason } from './cluster.ts';
+import type { NodeRow, Reason } from './cluster.ts';
 
 /** Election timeouts for which a read replica counts as current. It asks the leader once in each. */
 export const READ_REPLICA_FRESH_TIMEOUTS = 3;
@@ -26,4 +26,9 @@ export function nodeFailures(count: number): string {
 /** Names of the nodes that lack an encryption key in use. They vote, but serve no values. */
 export function keylessNodes(reasons: readonly Reason[]): ReadonlySet<string> {
   return nodesWith('encryption-key-missing', reasons);
+}
+
+/** Whether the nodes run different programs, as during an upgrade. Between releases only the build tells them apart. */
+export function hasMixedBuilds(nodes: readonly Pick<NodeRow, 'version' | 'build'>[]): boolean {
+  return new Set(nodes.flatMap(({ version, build }) => (version === null ? [] : `${version} ${build}`))).size > 1;
 }

@@ -1,6 +1,7 @@
 'use client';
 
 import { useMemo } from 'react';
+import { hasMixedBuilds } from '../../../lib/contract/cluster-health.ts';
 import { type EditBatch, type SavedBatch, byNamespace } from '../../../lib/changes/edit.ts';
 import { type WriteOrder, inWaves } from '../../../lib/changes/write-order.ts';
 import type { Dependency } from '../../../lib/contract/change-requests.ts';
@@ -44,7 +45,7 @@ export function useSaveOrder({ edits: all, order: { after }, obstacle }: Resolut
       namespaces.add(namespace);
   }
   // A node of version 0.4.0 would publish a request whatever it waits for.
-  const isMixed = new Set(useLive().status?.nodes.flatMap(({ version }) => version ?? [])).size > 1;
+  const isMixed = hasMixedBuilds(useLive().status?.nodes ?? []);
   const [[second, first] = []] = isMixed ? waiting : [];
   const steps = `Propose the changes of ${first?.join(', ')} first, and those of ${second} once they are published.`;
   const unordered = first === undefined ? null : `Until all nodes are upgraded, requests cannot wait for each other. ${steps}`;

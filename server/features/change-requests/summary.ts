@@ -22,7 +22,7 @@ function isFlagged({ published }: RequestRow): boolean {
   return published !== null && published.emergency !== null && published.acknowledgedBy === null;
 }
 
-function statusOf(row: RequestRow, { missing }: ApprovalStatus, awaited: readonly Dependency[]): string {
+function statusOf(row: RequestRow, { missing, requirements }: ApprovalStatus, awaited: readonly Dependency[]): string {
   if (row.superseded === true) return 'Superseded by a later run of apply, without being published.';
   if (row.state === 'closed') return 'Closed without being published.';
   if (row.state === 'published') return isFlagged(row) ? 'Published in an emergency: an approver has to acknowledge it.' : 'Published.';
@@ -35,7 +35,8 @@ function statusOf(row: RequestRow, { missing }: ApprovalStatus, awaited: readonl
   const first = row.waitsFor === undefined ? awaitedText(awaited) : `#${row.waitsFor}`;
   const order = first === '' ? '' : ` It can be published only after ${first}.`;
   if (missing.length > 0) return `Not approved yet: ${missing.join('; ')}.${order}`;
-  return order === '' ? 'Ready to publish.' : `Approved.${order}`;
+  if (order === '') return 'Ready to publish.';
+  return requirements.length === 0 ? order.trimStart() : `Approved.${order}`;
 }
 
 function allowedOf({ rules }: Pick<Services, 'rules'>, approvals: Approvals, principal: Principal, row: RequestRow): Action[] {

@@ -1,6 +1,7 @@
 /** Sends the changes of a writing command as change requests: `--propose`, `--when-approved`, `--rollout` and `--emergency`. */
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { isActive } from '../../../../lib/contract/rollouts.ts';
+import { hasMixedBuilds } from '../../../../lib/contract/cluster-health.ts';
 import type { RequestReceipt, RequestSummary } from '../../../../lib/contract/schemas/change-requests.ts';
 import type { BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
 import type { RolloutPlan } from '../../../../lib/contract/schemas/rollouts.ts';
@@ -128,10 +129,9 @@ export async function allowingReview(run: Run, dryRun: Promise<unknown>): Promis
 export async function batchesOf(run: Run, changes: Changes): Promise<ReadonlyMap<string, readonly (readonly BatchOperation[])[]>> {
   const batches = new Map(changes.map(([namespace, operations]) => [namespace, inBatches(operations)]));
   const { length } = [...batches.values()].flat();
-  const order = batches.size > 1 ? `, in the order ${joinTruncated([...batches.keys()], NAMED_MAX)}` : '';
   if (length > 0 && (await rolloutOf(run)) !== undefined && length !== 1)
     throw new UsageError(
-      `a rollout takes one batch in one namespace, but these changes need ${length}: roll them out one at a time${order}`,
+      `a rollout takes one batch in one namespace, but these changes need ${length}: open their requests with --propose, then run confman rollout start for each`,
     );
   return batches;
 }
@@ -145,8 +145,7 @@ export async function requireEnforcedOrder(run: Run, { client, write }: Connecti
   if ([textOption(run, 'message'), '', ...lines].join('\n').length > COMMENT_CHARS_MAX)
     throw new CommandError(`a request cannot wait for ${first.size} others: ${steps}`);
   // A node of version 0.4.0 would publish a request whatever it depends on.
-  const versions = new Set((await client.cluster.status()).data.nodes.flatMap(({ version }) => version ?? []));
-  if (versions.size > 1 || !(await listsLayers(client, second, write)))
+  if (hasMixedBuilds((await client.cluster.status()).data.nodes) || !(await listsLayers(client, second, write)))
     throw new CommandError(`until all nodes are upgraded, requests cannot wait for each other: ${steps}`);
 }
 
@@ -165,8 +164,13 @@ export async function proposeAll(
   const keptIn = groupBy(earlier?.kept ?? [], ({ request }) => request.namespace);
   const requests: Opened[] = [];
   const lastOf = new Map<string, Opened>();
-  const text = (): string => requests.map((one) => receiptText(run, one)).join('') || 'No change request was opened.\n';
-  const report = async (): Promise<void> => print(run.io, connection.output, { requests, superseded: earlier?.superseded }, text);
+  const report = async (ifNone = 'No change request was opened.\n'): Promise<void> =>
+    print(
+      run.io,
+      connection.output,
+      { requests, superseded: earlier?.superseded },
+      () => requests.map((one) => receiptText(run, one)).join('') || ifNone,
+    );
   try {
     for (const [namespace, batches] of all) {
       const kept = keptIn.get(namespace) ?? [];
@@ -190,7 +194,8 @@ export async function proposeAll(
       }
     }
   } catch (error) {
-    if (!flagOption(run, 'rollout')) await report();
+    // The error may name a request that was opened but not published.
+    if (!flagOption(run, 'rollout')) await report('');
     throw error;
   }
   const [only] = requests;

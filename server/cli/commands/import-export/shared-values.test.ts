@@ -81,14 +81,26 @@ test.each([
   for (const consumer of [API, WEB]) await p.approve(await requestIn(consumer));
   for (const how of ['', '--emergency now'])
     expect((await p.run('root', `requests publish ${API} 1 ${how}`)).stderr).toContain('only after shop/shared #1');
-  expect(await p.ok('bob', `requests show ${API} 1`)).toMatch(
-    /Approved\. It can be published only after[^]*= CACHE \(text, own -> shop\/shared\)/,
-  );
+  expect(await p.ok('bob', `requests show ${API} 1`)).toMatch(/It can be published only after[^]*= CACHE \(text, own -> shop\/shared\)/);
   expect(await p.ok('bob', `requests show ${SHARED} 1`)).toMatch(/wait for it: shop\/\w+ #1[^]*Reaches 2 inheriting/);
   expect((await p.job()).match(/is still open/g)).toHaveLength(3);
   await p.approve(await requestIn(SHARED));
   await p.untilNone(() => true);
   expect([p.stored(), ...seen]).toEqual([[`${SHARED} CACHE=a`], new Set(['a']), new Set(['a'])]);
+});
+
+test('where rollouts are required, every refusal of a move names steps that work', async () => {
+  await start(HELD);
+  await p.ok('root', 'policy set shop rollout.stages=100 rollout.bake=1s rollout.required=true');
+  const steps = /--propose.*confman rollout start/;
+  expect(await plan(MOVED, '--read-only')).toMatch(steps);
+  expect((await p.run('ci', `apply ${p.SOURCE} -y --rollout`)).stderr).toMatch(steps);
+  const { stdout, stderr } = await p.run('ci', `apply ${p.SOURCE} -y --when-approved`);
+  expect(stderr).toContain('change request 1 was opened');
+  expect(stdout).not.toContain('No change request was opened');
+  await p.ok('ci', `apply ${p.SOURCE} -y --propose`);
+  expect((await requestIn(API)).status).toBe(`It can be published only after ${SHARED} #1 (iteration 1).`);
+  await p.ok('ci', `rollout start ${API} 1 --detach`);
 });
 
 test.each(['closed', 'edited', 'superseded'])('deletions keep waiting if the addition is %s, until the next run', async (fate) => {

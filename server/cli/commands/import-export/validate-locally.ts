@@ -29,7 +29,7 @@ import type { LineOf } from './value-line.ts';
 
 export const NEEDS = {
   review: 'changes need review: apply them with --propose',
-  rollout: 'changes need a rollout: apply them with --rollout',
+  rollout: 'changes need a rollout: apply them with --rollout, or with --propose and then confman rollout start',
 };
 const UNCHECKED = 'not validated against the schemas and required keys of the consumers that you cannot read';
 const TOO_SLOW = 'validation takes more than 1 s: simplify the patterns and references of its schema (schema-too-slow)';

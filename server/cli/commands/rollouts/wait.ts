@@ -37,9 +37,9 @@ async function untilEnded(run: Run, connection: Connection, name: RequestName, p
   const { client, write } = connection;
   const options = { ...write, consistency: 'linearizable', restricted: 'omit' } as const;
   const id = await poll(run, progress, APPROVAL_POLL_MS, async () => {
-    const { whenApproved, status, steps, rollout } = (await client.changeRequests.get(name, options)).data;
+    const { whenApproved, approved, status, steps, rollout } = (await client.changeRequests.get(name, options)).data;
     if (whenApproved !== null) {
-      await progress.line(`${name.namespace} #${name.number} waits for approval. ${status}`);
+      await progress.line(`${name.namespace} #${name.number} waits ${approved ? 'to start' : 'for approval'}. ${status}`);
       return null;
     }
     const last = steps.findLast(({ kind }) => kind === 'rollout-start' || kind === 'auto-publish' || kind === 'cancel-auto-publish');
