@@ -101,7 +101,7 @@ async function relayToRelease(node: NodeProcess): Promise<void> {
   // A node that has not applied a new key asks the leader to authenticate it.
   await cluster.lab(node, { holdApply: true });
   const { json, token } = await cluster.api(leader, '/keys', { method: 'POST', body: { name: 'late', role: 'viewer' } });
-  const request = { key: String(json['secret']), headers: { 'x-confman-min-version': String(token), 'x-confman-max-wait': '1s' } };
+  const request = { key: String(json['secret']), headers: { 'x-confman-min-version': token, 'x-confman-max-wait': '1s' } };
   expect((await cluster.api(node, '/session', request)).status).toBe(401);
   await cluster.lab(node, { holdApply: false });
   await until('the key works', async () => (await cluster.api(node, '/session', request)).status === 200);
