@@ -10,6 +10,7 @@ import { readGeneratedSecret } from '../config/generated-secret.ts';
 import { allSettingNames } from '../config/setting-names.ts';
 import { resolveSettings } from '../config/sources.ts';
 import { isLoopback } from '../config/units.ts';
+import { forwardingReads } from './forward-reads.ts';
 import { CookieJar, savedLogin } from './saved-logins.ts';
 import { historyOfToken, StateFile, stateFilePath } from './state-file.ts';
 import type { ConfmanClient } from '../../lib/client/create-client.ts';
@@ -18,6 +19,8 @@ import type { ClientOptions, Notice, ReadOptions, WriteOptions } from '../../lib
 import type { OutputFormat } from '../config/client-table.ts';
 import type { Values } from '../config/setting.ts';
 import type { Resolved } from '../config/sources.ts';
+import type { Run } from './declaration.ts';
+import type { CommandKind } from './help/global-options.ts';
 import type { Io } from './io.ts';
 
 /** Texts of the global flags by the names of their settings. */
@@ -59,7 +62,9 @@ export interface Reader {
   readonly name: string;
 }
 
-export async function connect(flags: Flags, io: Io, reader: Reader | null = null): Promise<Connection> {
+const WRITING: ReadonlySet<CommandKind> = new Set(['write', 'update', 'membership']);
+
+export async function connect({ flags, io, kind }: Pick<Run, 'flags' | 'io' | 'kind'>, reader: Reader | null = null): Promise<Connection> {
   const { values } = await resolveClientSettings(flags, io);
   const endpoints = values.endpoint.length > 0 ? values.endpoint : localEndpoints(io.cwd);
   const tokenFile = values['token-file'];
@@ -81,7 +86,7 @@ export async function connect(flags: Flags, io: Io, reader: Reader | null = null
     headers: reader === null ? {} : { 'x-confman-client': reader.name },
     endpoints,
     key: key ?? undefined,
-    fetch: noting(jar.wrap(fetch), endpoints, met),
+    fetch: noting(jar.wrap(WRITING.has(kind) ? forwardingReads(fetch) : fetch), endpoints, met),
     session,
     onNotice: (notice) => {
       if (notice.type === 'version-dropped') {

@@ -10,6 +10,7 @@ export interface Run {
   readonly io: Io;
   /** Global flags by the names of their settings. */
   readonly flags: Flags;
+  readonly kind: CommandKind;
   /** The command's own options, in camel case. */
   readonly options: Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
   /** Whether an option was given explicitly, not by its default. */

@@ -58,7 +58,7 @@ export function createProgram(io: Io, outcome: { exitCode: number }): Command {
   });
   addGlobalOptions(program);
 
-  const addCommand = (parent: Command, { usage, description, isDefault = false, options = [], load }: CommandDeclaration): void => {
+  const addCommand = (parent: Command, { usage, description, kind, isDefault = false, options = [], load }: CommandDeclaration): void => {
     const created = parent.command(usage, { isDefault }).description(description);
     for (const option of options) {
       if (option instanceof Option) created.addOption(option);
@@ -74,6 +74,7 @@ export function createProgram(io: Io, outcome: { exitCode: number }): Command {
           {
             io,
             flags: flagsOf(program),
+            kind,
             options: shown(created.opts()),
             explicit: (option) => created.getOptionValueSource(option) === 'cli',
           },

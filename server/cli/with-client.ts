@@ -4,7 +4,7 @@ import type { Connection } from './connect.ts';
 import type { Run } from './declaration.ts';
 
 export async function withClient<T>(run: Run, work: (connection: Connection) => Promise<T>): Promise<T> {
-  const connection = await connect(run.flags, run.io);
+  const connection = await connect(run);
   try {
     return await work(connection);
   } finally {

@@ -14,6 +14,8 @@ const REQUEST = ['key', 'key-file', 'token-file', 'ca', 'timeout', 'node', 'max-
 const USAGES = {
   read: { ignores: [], reason: '' },
   write: { ignores: ['consistency', 'on-timeout'], reason: 'writes always go through the leader' },
+  /** Commands that compare with what is stored, and then write. */
+  update: { ignores: [], reason: '' },
   text: { ignores: ['output'], reason: 'it has only one output format' },
   membership: { ignores: ['consistency', 'on-timeout', 'min-version'], reason: 'the leader decides on its latest state' },
   watch: { ignores: ['timeout', 'on-timeout'], reason: 'it streams until it is interrupted' },

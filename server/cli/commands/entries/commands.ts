@@ -80,7 +80,7 @@ export const entryCommands: readonly Declaration[] = [
     description: 'change a value in $EDITOR; fails, and keeps your text, if the entry changed meanwhile',
     section: 'Entries',
     documentedAfter: 'put',
-    kind: 'read',
+    kind: 'update',
     options: [typeOption, messageOption, ...proposeOptions],
     examples: ['edit shop/prod db/pool'],
     load: async () => (await import('./edit.ts')).edit,
@@ -179,7 +179,7 @@ export const environmentCommands: readonly Declaration[] = [
     description:
       'copy differences to another namespace atomically; deletions, secrets, inherited and environment-specific keys only if they are named',
     section: 'Environments and policies',
-    kind: 'read',
+    kind: 'update',
     options: [dryRunOption, confirmOption, messageOption, yesOption, ...proposeOptions],
     examples: ['promote shop/staging shop/prod db/pool --yes', 'promote shop/staging shop/prod --dry-run'],
     load: async () => (await import('./diff-env.ts')).promote,

@@ -90,7 +90,7 @@ async function store({ run, connection, namespace, key, options }: Target, body:
     );
     return;
   }
-  const equal = options.ifNoneMatch === undefined ? await readEqual(connection, namespace, key, body).catch(failAsWrite) : null;
+  const equal = options.ifNoneMatch === undefined ? await readEqual(connection, namespace, key, body) : null;
   if (equal !== null && (options.ifMatch === undefined || options.ifMatch === equal.version)) {
     const { value: _, ...entry } = equal;
     const { revision, version } = entry;
@@ -128,14 +128,15 @@ async function readEqual(
     return data.value === value && (type === undefined || type === data.type) ? data : null;
   } catch (error) {
     // A retryable error means that the cluster is in trouble, so the write would fail too. All other errors are left to the write.
-    if (isConfmanError(error) && error.retryable) throw error;
+    // The node that `--node` names may merely be behind.
+    if (isConfmanError(error) && error.retryable) throw write.node === undefined ? asWriteError(error) : error;
     return null;
   }
 }
 
 /** The read before a write needs a quorum too. The user asked for a write, so advice about consistency modes would not help. */
-function failAsWrite(cause: unknown): never {
-  if (!isConfmanError(cause, 'read-index-timeout')) throw cause;
+function asWriteError(cause: ConfmanError): ConfmanError {
+  if (cause.code !== 'read-index-timeout') return cause;
   const message = 'the cluster has no leader that can commit writes, so nothing was written; "confman status" shows why';
-  throw new ConfmanError('no-leader', message, { status: cause.status, retryable: true, cause });
+  return new ConfmanError('no-leader', message, { status: cause.status, retryable: true, cause });
 }

@@ -44,7 +44,7 @@ export const importExportCommands: readonly Declaration[] = [
     usage: 'import <path>',
     description: 'import a folder, a document or the export of another system; "-" reads standard input',
     section: 'Files and git',
-    kind: 'read',
+    kind: 'update',
     options: [
       ...sourceOptions,
       ['--delete', 'delete entries that the source lacks, in the namespaces that it has'],
@@ -108,7 +108,7 @@ export const importExportCommands: readonly Declaration[] = [
     usage: 'apply <path>',
     description: 'write files or a saved plan, in one atomic batch per namespace',
     section: 'Files and git',
-    kind: 'read',
+    kind: 'update',
     options: [
       ...applyOptions,
       ['--keep-requests', 'do not supersede the open change requests of your earlier runs'],

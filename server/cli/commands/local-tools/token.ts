@@ -7,7 +7,7 @@ import type { Run } from '../../declaration.ts';
 
 /** Prints the version that the next read will demand. */
 export async function showToken(run: Run): Promise<undefined> {
-  const { client } = await connect(run.flags, run.io);
+  const { client } = await connect(run);
   await run.io.stdout.write(`${client.session.export().token}\n`);
 }
 
@@ -22,12 +22,12 @@ export async function setToken(run: Run, [given = '']: readonly string[]): Promi
   } catch (error) {
     throw error instanceof TokenError ? new UsageError(error.message, { cause: error }) : error;
   }
-  const { state, endpoints } = await connect(run.flags, run.io);
+  const { state, endpoints } = await connect(run);
   const history = historyOfToken(text) ?? '';
   await state.save({ token: text, clock: null }, new Map(endpoints.map((endpoint) => [endpoint, history])), new Set());
 }
 
 export async function clearToken(run: Run): Promise<undefined> {
-  const { state, endpoints } = await connect(run.flags, run.io);
+  const { state, endpoints } = await connect(run);
   await state.clear(endpoints);
 }

@@ -129,7 +129,7 @@ export async function openSettings(run: Run, options: OpenOptions): Promise<Open
   const waitMs = durationOption(run, 'wait', null);
   const { name, service, canary } = identityOf(run, options);
   const maxAgeMs = durationOption(run, 'stateMaxAge', null) ?? undefined;
-  const connection = await connect(run.flags, run.io, { name });
+  const connection = await connect(run, { name });
   const { client, read } = connection;
   const saved = openSavedState(run, connection, namespaces, options);
   // A read that demands freshness fails as `get` does. Any other waits for the cluster.
