@@ -174,3 +174,10 @@ test('a refusal of a later command does not hide an earlier one', async () => {
   cluster.fates.push('too-busy');
   expect((await api.delete('/v1/kv/shop/?recurse')).text).not.toContain('was made');
 });
+
+test('a node without a copy of a group says so when it is to transfer leadership there', async () => {
+  const { api, at } = await twoGroups(false);
+  const transfer = async (group: string) => (await api.post(`/api/v1/cluster/groups/${group}/leader`, { node: 'n2' }, at)).json['detail'];
+  expect(await transfer('g')).toMatch(/^n3 has no replica of g: /);
+  expect(await transfer('other')).toBe('there is no group other');
+});
