@@ -10,6 +10,7 @@ import { LATEST } from '../shell/queries/reader.ts';
 import { setNodeBehind } from '../shell/reads/node-behind.ts';
 import { Button } from '../ui/button.tsx';
 import { toast } from '../ui/toast.ts';
+import { useHydrated } from '../ui/use-hydrated.ts';
 
 const BAR = 'flex shrink-0 flex-wrap items-center gap-x-3 gap-y-1 border-b border-warn/30 bg-warn-wash px-3 py-1.5 text-xs sm:px-4';
 
@@ -21,6 +22,7 @@ export function LagBar({ node, isFromLeader }: { readonly node: string; readonly
   const { clusterId, reader, readFromLeader } = useConsole();
   const { status } = useLive();
   const queries = useQueryClient();
+  const hydrated = useHydrated();
   useEffect(() => {
     if (isFromLeader && status !== null && hasCaughtUp(status, node, reader.client.session.token)) setNodeBehind(clusterId, null);
   }, [isFromLeader, node, status, clusterId, reader]);
@@ -47,7 +49,7 @@ export function LagBar({ node, isFromLeader }: { readonly node: string; readonly
     // The notice of a read that waits makes the same offer.
     <section aria-label="Outdated pages" className={`${BAR} [body:has([data-waiting])_&]:hidden`}>
       <output>{node} is behind, so its pages may be outdated.</output>
-      <Button size="sm" onClick={() => leave.mutate()}>
+      <Button size="sm" disabled={!hydrated} onClick={() => leave.mutate()}>
         Read from the leader
       </Button>
     </section>

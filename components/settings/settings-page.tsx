@@ -1,10 +1,12 @@
 'use client';
 
+import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useEffect, useEffectEvent } from 'react';
 import { useAddress } from '../shell/navigation/use-address.ts';
 import { environmentsOf } from '../../lib/changes/stages.ts';
 import { EnvironmentBadge, EnvironmentLine } from '../policies/environment.tsx';
+import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
 import { useMay } from '../shell/permissions.ts';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
@@ -36,10 +38,22 @@ function useRestrictParameter(path: string, { isLoaded, textOf, set }: PolicyDra
   }, [isLoaded, key]);
 }
 
+/** Namespaces that include those at and below a path. The list of all waits for a node that is behind, which Settings must not. */
+function useNamesAt(path: string): readonly string[] {
+  const { reader } = useConsole();
+  const all = useNamespaceNames();
+  const { data = [] } = useQuery({
+    queryKey: ['settings-namespaces', path],
+    enabled: all === undefined,
+    queryFn: async ({ signal }) => reader.client.namespaces.list({ ...reader.options(null), prefix: path, limit: 1000, signal }).all(),
+  });
+  return all ?? data.map(({ namespace }) => namespace);
+}
+
 /** The rules in force in the environments of a path, and the path's own policy. */
 export function SettingsPage({ path }: { readonly path: string }): ReactElement {
   const administers = useMay('admin', path);
-  const names = useNamespaceNames() ?? [];
+  const names = useNamesAt(path);
   const environments = environmentsOf(path, names);
   const rows = environments.length === 0 || names.includes(path) ? [path, ...environments] : environments;
   const drafts = usePolicyDrafts(path, administers);

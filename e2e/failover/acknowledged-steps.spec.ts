@@ -78,6 +78,10 @@ test('Settings, access and webhooks show what their node has not applied', async
     await expect(settings.unsaved).toBeHidden();
     await expect(settings.field('Label')).toHaveValue(label);
   }
+  // The list of all namespaces now waits for the node.
+  await api.client.policies.put(`${namespace}/prod`, { review: { approvals: 1 } }, { confirm: true });
+  await page.reload();
+  await expect(page.getByRole('checkbox', { name: 'Approval in prod' })).toBeChecked();
 
   await new Shell(page).open('/access');
   await click(page, 'New API key');

@@ -74,6 +74,8 @@ test('an open page says that its node is stale, whatever the cause, and recovers
   await api.fill(prod, { limit: 'theirs' });
   await expectStale(/^n4 is behind; values may be \d+ s old/, 'behind');
   await expectAccessible(page);
+  // A click before the scripts have loaded would be lost.
+  await expect.poll(async () => (await page.request.get(page.url())).text()).toMatch(/<button[^>]* disabled=""[^>]*>Read from the leader/);
   await readFromLeader.click();
   await expect(service.cell('limit in prod')).toHaveText('theirs');
   await expectStale(/^n4 is behind; live updates are delayed/, 'leader');

@@ -1,9 +1,12 @@
 import type { QueryClient, QueryKey } from '@tanstack/react-query';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 
+/** Problems of a node that lacks a version, or the rules that another group has seen. */
+export const BEHIND_CODES: ReadonlySet<string> = new Set(['version-not-reached', 'rules-not-reached']);
+
 /** Whether a read failed because the node is behind. Then it is worth repeating. */
 export function isBehind(error: unknown): boolean {
-  return isConfmanError(error, 'version-not-reached');
+  return isConfmanError(error) && BEHIND_CODES.has(error.code);
 }
 
 /** Repeats a read without limit if the node is behind. Other failures are not repeated here, because the client has done so already. */

@@ -21,6 +21,7 @@ const bodies = {
   old: 'You have already seen a newer version than this node has. What you see below was loaded earlier and may have changed.',
   saved: 'Your change is saved and shown below. Everything else was loaded earlier and may have changed.',
   required: 'Your change is saved and shown below. This node will have it as soon as it has caught up.',
+  rules: 'It has not applied the latest policies and revocations. The page will update as soon as it has caught up.',
 } as const;
 
 export interface ReadNoticesProps {
@@ -62,7 +63,7 @@ function Waiting({ problem, data }: { readonly problem: Problem; readonly data: 
       live="polite"
       title={
         report === undefined
-          ? 'This node is behind what you have already seen'
+          ? 'This node is behind'
           : `${report.node} is at ${report.applied}, waiting for ${bare(report.required)}${lag === undefined ? '' : ` · ${commitLagText(lag)}`}`
       }
       actions={
@@ -71,15 +72,15 @@ function Waiting({ problem, data }: { readonly problem: Problem; readonly data: 
         </Button>
       }
     >
-      {bodies[shown]}
+      {bodies[problem.code === 'rules-not-reached' ? 'rules' : shown]}
       {report?.reason === undefined ? null : ` The node says: ${report.reason}`}
     </Notice>
   );
 }
 
-/** Returns a version without its history, in the form that people compare. */
+/** Returns a token without its histories, in the form that people compare. */
 function bare(version: string): string {
-  return version.slice(version.indexOf('/') + 1);
+  return version.replaceAll(/[^,]*\//g, '');
 }
 
 /** Notice that a read has failed: what happened, the id to find it in the logs, and a button to try again. */

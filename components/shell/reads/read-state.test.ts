@@ -27,6 +27,14 @@ describe('what a page says about a read', () => {
     expect(readState({ ...idle, fetchStatus: 'fetching' }, firstBehind).waiting?.groups?.[0]?.applied).toBe('5:41');
   });
 
+  test('waits as well for the rules that another group has seen', () => {
+    const { groups: _, ...rules } = problem('rules-not-reached', true);
+    const failureReason = new ConfmanError('rules-not-reached', 'behind', { status: 503, problem: rules });
+    const fetching = { ...idle, fetchStatus: 'fetching' } as const;
+    expect(readState(fetching, { code: rules.code, message: '', problem: rules }).waiting).toBe(rules);
+    expect(readState({ ...fetching, failureReason }, null).waiting).toBe(rules);
+  });
+
   test('then says what the browser was told last', () => {
     expect(readState({ ...idle, fetchStatus: 'fetching', failureReason: behind('5:40') }, firstBehind).waiting?.groups?.[0]?.applied).toBe(
       '5:40',

@@ -1,6 +1,6 @@
 import { ConfmanError } from '../../../lib/client/errors.ts';
 import type { Problem } from '../../../lib/contract/schemas/problem.ts';
-import { isBehind } from '../queries/retry.ts';
+import { BEHIND_CODES, isBehind } from '../queries/retry.ts';
 
 /** Failure of a read in the server's first render, which the server passes to the browser. */
 export interface FirstFailure {
@@ -36,7 +36,7 @@ export function readState(query: QueryView, first: FirstFailure | null): ReadSta
   if (fetchStatus === 'fetching' && isBehind(failureReason)) return { waiting: (failureReason as ConfmanError).problem, failure: null };
   if (error !== null) return { waiting: null, failure: failureOf(error) };
   if (data !== undefined || first === null) return { waiting: null, failure: null };
-  if (first.code === 'version-not-reached') return { waiting: first.problem, failure: null };
+  if (BEHIND_CODES.has(first.code)) return { waiting: first.problem, failure: null };
   if (first.code === 'encryption-key-missing') return { waiting: null, failure: first };
   // If the failure may be temporary, the browser tries again first. Otherwise it is shown at once.
   return { waiting: null, failure: first.problem !== null && !first.problem.retryable ? first : null };
