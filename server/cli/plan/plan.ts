@@ -91,23 +91,28 @@ export function planReads({ read }: Connection): ReadOptions & { readonly limit:
   return { ...read, consistency: read.consistency ?? 'linearizable', limit: 1000 };
 }
 
-/** Compares a source with the cluster, and reads each existing namespace once. @throws ConfmanError */
+/** Compares a source with the cluster, and reads each namespace once. @throws ConfmanError */
 export async function makePlan(connection: Connection, readSource: SourceReader, options: PlanOptions): Promise<CoveringPlan> {
-  const listed = await connection.client.namespaces.list(planReads(connection)).all();
-  const existing = new Set(listed.map(({ namespace }) => namespace));
-  const source = await readSource(existing);
+  // A list of all namespaces needs every group, so only a source that depends on it gets one.
+  const list = async (prefix?: string): Promise<readonly string[]> =>
+    (await connection.client.namespaces.list({ ...planReads(connection), prefix }).all()).map(({ namespace }) => namespace);
+  const source = await readSource(list);
   const members = groupBy(source.entries, ({ namespace }) => namespace);
   const covered = new Set([...members.keys(), ...source.namespaces]);
   if (options.deletes === 'prefix' && covered.size + source.refused.length === 0)
     throw new CommandError(`there are no files, so --prune would delete everything: check the path, or use ${COMMAND} rm --recursive`);
   // The entry of an unreadable file would seem to be missing from the source.
   const deletes = source.refused.length > 0 ? 'none' : options.deletes;
-  const below = deletes === 'none' || source.prefix === null ? [] : [...existing].filter((name) => name.startsWith(`${source.prefix}/`));
+  const below = deletes === 'none' || source.prefix === null ? [] : await list(`${source.prefix}/`);
   const plan: Plan = { namespaces: new Map(), changes: [], equal: 0, refused: [...source.refused], notes: [...source.notes] };
   const pruner = new Pruner(source, options);
   const spared: Coverage['saved']['spared'] = [];
   await mapConcurrently([...new Set([...covered, ...below])], NAMESPACES_AT_ONCE, async (namespace) => {
-    const current = existing.has(namespace) ? await readNamespace(connection, namespace) : new Map<string, Entry>();
+    const current = await readNamespace(connection, namespace).catch((error: unknown) => {
+      // The validation of the plan reports that at the namespace's files.
+      if (isConfmanError(error, 'forbidden')) return new Map<string, Entry>();
+      throw error;
+    });
     const demands = (key: string): boolean => options.strict && deletes !== 'none' && !pruner.spares(namespace, key);
     plan.namespaces.set(namespace, { current, wanted: new Map(), hasSource: covered.has(namespace), demands });
   });

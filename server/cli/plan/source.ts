@@ -62,4 +62,4 @@ export function locationOf({ path, file = path, line }: Origin): string {
 }
 
 /** Reads a source. The namespaces that exist decide where the paths of other systems are split. */
-export type SourceReader = (existing: ReadonlySet<string>) => Source | Promise<Source>;
+export type SourceReader = (listExisting: () => Promise<readonly string[]>) => Source | Promise<Source>;

@@ -172,7 +172,7 @@ function plannerOf(run: Run, path: string): Planner {
   const read = openSource(run, path);
   // Standard input can be read only once.
   let first: ReturnType<SourceReader> | undefined;
-  const source: SourceReader = (existing) => (first ??= read(existing));
+  const source: SourceReader = (listExisting) => (first ??= read(listExisting));
   return { saved, make: (connection) => makePlan(connection, source, { ...valueOptions(run), strict: true, deletes }) };
 }
 

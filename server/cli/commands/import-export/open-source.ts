@@ -49,8 +49,9 @@ function openFile(run: Run, path: string): SourceReader {
     prefix: namespace === null ? prefix : null,
     split: split === undefined || !hasPaths ? null : numberArgument(split, '--split', 1, 8),
   };
-  return async (existing) => {
+  return async (listExisting) => {
     for (const [name, reason] of unused) await warnOfOptions(run, [name], reason);
+    const existing = new Set(hasPaths && namespace === null && options.split === null ? await listExisting() : []);
     return readDocument(run.io, system, path, { ...options, existing });
   };
 }

@@ -1,0 +1,28 @@
+/** A group that is down stops only the imports that need it. */
+import { expect, onTestFinished, test } from 'vitest';
+import { entry, shardsFixture } from '../../../features/shards/testing/shards-fixture.ts';
+import { outagesAt } from '../../../features/watch/testing/outages.ts';
+import { TestWorkspace } from '../../testing/test-io.ts';
+
+const nodes = shardsFixture();
+
+test('import works while another group has no leader', async () => {
+  const { api, apis, urls } = nodes();
+  apis.cluster.raiseLevel();
+  await nodes().group('g');
+  await nodes().routed('far', 'g');
+  await api.put(entry('near/old'), { value: 'v' });
+  outagesAt(apis.cluster.engine('n1')).leaderless.add('g');
+  const workspace = new TestWorkspace();
+  onTestFinished(() => workspace.remove());
+  const env = { CONFMAN_ENDPOINT: urls[0] ?? '', CONFMAN_KEY: apis.adminKey, CONFMAN_MAX_WAIT: '500ms' };
+
+  for (const [line, code, says] of [
+    ['import --from env - -n near/new --yes', 0, '1 new'],
+    ['import --from env - -n near/old --delete --yes', 0, '1 deleted'],
+    ['import --from env - -n far --yes', 5, 'of g needs a quorum'],
+  ] as const) {
+    const ended = await workspace.run(line.split(' '), { env, stdin: 'A=1\n' });
+    expect([ended.code, ended.stdout + ended.stderr], line).toEqual([code, expect.stringContaining(says)]);
+  }
+});
