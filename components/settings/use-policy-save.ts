@@ -43,7 +43,7 @@ function findingsOf({ edited, change }: Preview): readonly string[] {
   if (change === undefined) return [];
   const { weaker, warnings = [], approvers, mismatches } = change;
   const findings = [
-    ...weaker.map((what) => (/ is (?:shared with|unlinked from|taken away from) /.test(what) ? what : `Weaker: ${what}`)),
+    ...weaker.map((what) => (/ (?:is shared with|is unlinked from|no longer gives) /.test(what) ? what : `Weaker: ${what}`)),
     ...warnings,
   ];
   if (approvers !== undefined && JSON.stringify(edited.policy.review) !== JSON.stringify(edited.stored.review))

@@ -204,6 +204,7 @@ const Unlinked = z
     count: z.int().meta({ description: 'Consumers whose link is removed' }),
     consumers: z.array(z.string()).meta({ description: 'Those of them that the caller may read' }),
     altered: z.array(z.string()).meta({ description: 'Keys of the source that any of them has used, at most 100' }),
+    protected: z.boolean().optional().meta({ description: 'Whether the change needs `confirm` with the name of the source' }),
     emergency: z.boolean().meta({ description: 'Whether the change needs `emergency`' }),
   })
   .meta({ id: 'Unlinked' });

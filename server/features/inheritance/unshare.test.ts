@@ -37,6 +37,19 @@ test('a consumer cannot bind its source by a schema or a required key', async ()
   await expect(client().policies.put('shop', LINKED)).rejects.toThrow('is not shared');
 });
 
+test('a protected consumer loses many keys only if the source is named', async () => {
+  const operations = Array.from({ length: 11 }, (_, at) => ({ op: 'put' as const, key: `k${at}`, value: 'v' }));
+  await client().config.batch('shared', { operations });
+  await client().policies.put('shop', { ...LINKED, protected: true });
+  for (const confirm of [undefined, true, 'shop'])
+    await expect(owner().policies.put('shared', NARROWED, { unlink: true, confirm })).rejects.toMatchObject({
+      code: 'confirmation-needed',
+      message: expect.not.stringContaining('shop') as unknown,
+    });
+  expect((await policyOf('shop'))?.revision).toBe(1);
+  expect((await owner().policies.put('shared', NARROWED, { unlink: true, confirm: 'shared' })).data.unlinked?.count).toBe(1);
+});
+
 test('no link is removed if the policy itself is refused', async () => {
   await expect(owner().policies.put('shared', {}, { unlink: true, ifMatch: '7' })).rejects.toMatchObject({ code: 'version-conflict' });
   await expect(owner().policies.put('shared', { except: ['other'] }, { unlink: true })).rejects.toMatchObject({ code: 'invalid-body' });

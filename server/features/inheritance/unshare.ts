@@ -1,8 +1,8 @@
 /**
  * Lets the administrator of a source remove the links of consumers with which it is no longer shared. Otherwise a consumer could bind the
- * source for good, by a schema or a required key. Review still applies, as it would to deleting the values.
+ * source for good, by a schema or a required key. Review and protection still apply, as they would to deleting the values.
  */
-import { type PolicyContent, reviewInForce } from '../../../lib/contract/policy.ts';
+import { DELETIONS_MAX, type PolicyContent, isProtectedKey, reviewInForce } from '../../../lib/contract/policy.ts';
 import { requiredBy } from '../../../lib/contract/required.ts';
 import { type LayerEntry, resolveIn } from '../../../lib/contract/resolution.ts';
 import type { Unlinked } from '../../../lib/contract/schemas/policies.ts';
@@ -26,6 +26,8 @@ export interface Cut {
   readonly altered: readonly string[];
   readonly required: readonly string[];
   readonly isEmergency: boolean;
+  /** Whether it loses more protected keys than may be deleted without a confirmation. */
+  readonly isProtected: boolean;
 }
 
 /** @throws ServiceError `link-conflict` if one of them would need an emergency change, and that is banned */
@@ -49,8 +51,10 @@ export async function planCuts(services: Services, call: Call, edit: LinkEdit): 
         'link-conflict',
         `this alters ${joinTruncated(altered, NAMED_MAX)} in ${named(call, [consumer])} without review, and emergency changes are not allowed: first delete these keys in ${source}, by a change request`,
       );
-    const required = changes.flatMap(({ key, after }) => (after === null && requiredBy(consumer, rules.policyOf, key) !== null ? key : []));
-    cuts.push({ consumer, altered, required, isEmergency: emergency === 'needed' });
+    const lost = changes.flatMap(({ key, after }) => (after === null ? key : []));
+    const required = lost.filter((key) => requiredBy(consumer, rules.policyOf, key) !== null);
+    const isProtected = lost.filter((key) => isProtectedKey(consumer, rules.policyOf, key)).length > DELETIONS_MAX;
+    cuts.push({ consumer, altered, required, isEmergency: emergency === 'needed', isProtected });
   }
   return cuts;
 }
@@ -74,17 +78,22 @@ export function describeCuts(
       count: consumers.length,
       consumers: consumers.filter((one) => mayIn(call.principal.grants, 'read', one)),
       altered: altered.slice(0, LISTED_MAX),
+      protected: cuts.some(({ isProtected }) => isProtected) || undefined,
       emergency: cuts.some(({ isEmergency }) => isEmergency),
     },
     weaker: [
       `${source} is unlinked from ${named(call, consumers)}`,
-      ...(altered.length === 0 ? [] : [`${joinTruncated(altered, NAMED_MAX)} of ${source} is taken away from ${losers}`]),
+      ...(altered.length === 0 ? [] : [`${source} no longer gives ${joinTruncated(altered, NAMED_MAX)} to ${losers}`]),
       ...(required.length === 0 ? [] : [`required keys that are lost there: ${joinTruncated(required, NAMED_MAX)}`]),
     ],
   };
 }
 
-/** Changes the policy of each consumer. Repeating the request finishes what a failure has left. @throws ServiceError `emergency-required` */
+/**
+ * Changes the policy of each consumer. Repeating the request finishes what a failure has left.
+ *
+ * @throws ServiceError `confirmation-needed`, `emergency-required`
+ */
 export async function cutLinks(
   services: Services,
   call: WriteCall,
@@ -92,6 +101,12 @@ export async function cutLinks(
   cuts: readonly Cut[],
   reason: string | null,
 ): Promise<void> {
+  const guarded = cuts.flatMap(({ consumer, isProtected }) => (isProtected ? consumer : []));
+  if (guarded.length > 0 && call.write.confirmed !== source)
+    throw new ServiceError(
+      'confirmation-needed',
+      `this takes more than ${DELETIONS_MAX} protected keys from ${named(call, guarded)}: that needs ?confirm=${encodeURIComponent(source)}; nothing was saved`,
+    );
   const reviewed = cuts.flatMap(({ consumer, isEmergency }) => (isEmergency ? consumer : []));
   if (reviewed.length > 0 && reason === null)
     throw new ServiceError(

@@ -109,7 +109,16 @@ test.each(['policy set shared/prod sharedWith=', 'policy rm shared/prod --yes'])
   '"%s" takes values away only with --unlink',
   async (line) => {
     expect((await cli.confman(line)).stderr).toContain('--unlink');
-    expect(await ok(`${line} --unlink`)).toContain('QUEUE, RETRIES of shared/prod is taken away from app/prod');
+    expect(await ok(`${line} --unlink`)).toContain('shared/prod no longer gives QUEUE, RETRIES to app/prod');
     expect(await ok('ls app/prod')).not.toContain('QUEUE');
   },
 );
+
+test('the dry run of a withdrawal names the options that it needs', async () => {
+  for (let at = 0; at < 11; at += 1) await ok(`put shared/prod K${at} v`);
+  for (const path of ['shared/prod', 'app/prod']) await ok(`policy set ${path} review.approvals=1 protected=true --yes`);
+  const line = 'policy set shared/prod sharedWith= --unlink';
+  expect(await ok(`${line} --dry-run`)).toContain('needs:\n  - --confirm shared/prod\n  - --emergency REASON\n');
+  expect((await cli.confman(`${line} --emergency leak`)).stderr).toContain('--confirm shared/prod');
+  await ok(`${line} --emergency leak --confirm shared/prod`);
+});

@@ -115,13 +115,19 @@ export async function deletePolicy(run: Run, [pathText]: readonly string[]): Pro
 }
 
 /** Formats a change, followed by whatever else the server reports, such as what gets weaker. */
-function changeText({ path, revision, dryRun, version, matches, mismatches, links, ...report }: PolicyChange, verb: string): string {
+function changeText(
+  { path, revision, dryRun, version, matches, mismatches, links, unlinked, ...report }: PolicyChange,
+  verb: string,
+): string {
+  const needs = [links, unlinked].flatMap((one) => [
+    ...(one?.protected === true ? [`--confirm ${path}`] : []),
+    ...(one?.emergency === true ? ['--emergency REASON'] : []),
+  ]);
   const details = Object.entries<unknown>({
     matches: matchLines(matches),
     links: linkLines(links),
     ...report,
-    // `weaker` says it in words.
-    unlinked: null,
+    needs: dryRun ? [...new Set(needs)] : null,
     mismatches: mismatchLines(mismatches),
   }).filter(([, value]) => value !== null && JSON.stringify(value) !== '[]');
   const result = dryRun ? `would be ${verb}` : `${verb}, revision ${revision}, version ${version}`;
