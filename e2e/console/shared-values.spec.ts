@@ -189,3 +189,14 @@ test('the administrator of a source cuts a link by typing its name, under review
   await settings.confirm('required keys that are lost there: broker');
   expect((await api.client.policies.get(prod, { consistency: 'linearizable' })).data.own?.policy).not.toHaveProperty('inherits');
 });
+
+test('a move warns of a secret that the source would show, and is saved whole or not at all', async ({ as, api, namespace }) => {
+  const { prod, source } = await linked(api, namespace, { secret: ['port'] });
+  const page = await as('admin');
+  await page.goto(paths.service(`${namespace}/shop`));
+  await page.getByRole('button', { name: /^Actions.*port/ }).click();
+  await page.getByRole('menuitem', { name: `Move prod to ${source}` }).click();
+  const dialog = page.getByRole('dialog');
+  await expect(dialog).toContainText(`port is secret in ${prod}, but not in ${source}`);
+  await expect(dialog.getByRole('button', { name: 'Skip this key' })).toHaveCount(0);
+});

@@ -1,6 +1,6 @@
 /** Decides which resolved values a preview masks. */
 import { groupBy } from '../kernel/group-by.ts';
-import { type PolicyOf, policyInForce } from './policy.ts';
+import { type PolicyOf, isRestrictedKey, policyInForce } from './policy.ts';
 import type { LayerEntry, ResolvedChange } from './resolution.ts';
 import { type Masks, type Secrecy, isMarked, masksAmong, secrecyOf } from './secrets.ts';
 
@@ -56,10 +56,17 @@ export class ResolvedMasking {
     return SECRECIES.find((secrecy) => found.includes(secrecy)) ?? 'none';
   }
 
-  /** Warns of an override that shows what its source masks; null for any other change. */
+  /** Warns of an override, or of a move into a source, that shows a value to more readers than before; null for any other change. */
   warning(consumer: string, { key, before, after }: ResolvedChange<LinkedEntry>): string | null {
-    if (before === null || before.namespace === consumer || after?.namespace !== consumer) return null;
+    if (before === null || after === null || (before.namespace === consumer) === (after.namespace === consumer)) return null;
     const isExposed = this.atOrigin(before) !== 'none' && this.atOrigin({ ...after, secret: undefined }) === 'none';
-    return isExposed ? `${key} overrides a secret of ${before.namespace}, but is not marked as secret here` : null;
+    if (after.namespace === consumer)
+      return isExposed ? `${key} overrides a secret of ${before.namespace}, but is not marked as secret here` : null;
+    const isMoved = after.version === undefined && (before.value ?? after.value) === after.value;
+    const restricts = (namespace: string): boolean => isRestrictedKey(policyInForce(namespace, this.#policyOf), key);
+    const lost = restricts(consumer) && !restricts(after.namespace) ? 'restricted' : isExposed ? 'secret' : null;
+    return isMoved && lost !== null
+      ? `${key} is ${lost} in ${consumer}, but not in ${after.namespace}, whose readers and other consumers would see it: mark it there first`
+      : null;
   }
 }

@@ -28,7 +28,6 @@ export async function moveToSource(reader: Reader, { namespace, key, source, wri
   if (own?.value === undefined) throw new Error(`${key} in ${namespace} has been deleted or restricted since.`);
   const equal = held.flatMap((entry) => (entry !== null && isSameValue(entry, own) ? entry : []));
   const secret = equal.some((entry) => isSecretKey(policyOf(entry.namespace), key, own.value));
-  const isExposed = secret && !isSecretKey(policyOf(source), key, own.value);
   const put: Edit = {
     namespace: source,
     key,
@@ -36,10 +35,10 @@ export async function moveToSource(reader: Reader, { namespace, key, source, wri
     after: storedOf(own),
     description: own.description,
     secret,
-    warning: isExposed ? `This secret is not marked as one in ${source}.` : undefined,
   };
   return {
     edits: [put, ...equal.map((entry) => ({ namespace: entry.namespace, key, before: storedOf(entry), after: null, secret }))],
+    indivisible: true,
     title: `Move ${key} to ${source}`,
     lead: 'Every namespace that inherits from there gets it, unless it keeps a value of its own.',
     message: `Moved ${key} to ${source}`,

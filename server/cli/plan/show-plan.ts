@@ -21,7 +21,9 @@ export async function readSecrecy(connection: Connection, plan: Plan): Promise<S
   return secrecyIn(await readPolicies(connection.client, planReads(connection)), plan);
 }
 
-export function secrecyIn(policyOf: PolicyOf, { namespaces }: Plan): SecrecyOf {
+export function secrecyIn(policyOf: PolicyOf, { namespaces, resolved = [] }: Plan): SecrecyOf {
+  // A value that a consumer masks must not appear in the diff of its source.
+  const inherited = new Set(resolved.flatMap(({ key, after, secrecy }) => (secrecy === 'whole' ? `${after?.namespace} ${key}` : [])));
   const known = new Map<string, { readonly masks: Masks; readonly expanding: ReadonlySet<string> }>();
   return (change) => {
     const { namespace, operation } = change;
@@ -33,7 +35,7 @@ export function secrecyIn(policyOf: PolicyOf, { namespaces }: Plan): SecrecyOf {
       found = { masks, expanding: new Set([...keysExpandingSecrets(masks, wanted), ...(planned?.masked ?? [])]) };
       known.set(namespace, found);
     }
-    return found.expanding.has(operation.key)
+    return found.expanding.has(operation.key) || inherited.has(`${namespace} ${operation.key}`)
       ? 'whole'
       : secrecyOf(found.masks, operation.key, ...sidesOf(change).map((side) => side?.value));
   };

@@ -22,9 +22,9 @@ function rowLines(row: ResolvedRow): readonly string[] {
   return before.value.trimEnd().includes('\n') ? [head] : valueLines(head, null, after, secrecy);
 }
 
-/** One block for each set of consumers. What they just get from a source is in the diff of that, and in its reach. */
+/** One block for each set of consumers; none if all just get what the diff of their source shows. */
 export function resolvedBlocks(rows: readonly ResolvedRow[]): readonly (readonly string[])[] {
-  const shown = rows.filter(({ followsSource }) => !followsSource);
+  const shown = rows.every(({ followsSource }) => followsSource) ? [] : rows;
   return Array.from(
     groupBy(shown, ({ namespaces }) => namespaces.join(' ')),
     ([names, same]) => [`Resolved in ${joinTruncated(names.split(' '), NAMED_MAX)}`, ...same.flatMap(rowLines)],

@@ -48,6 +48,29 @@ test('a key moves into a source and out again, and is never absent', async () =>
   expect([p.stored(), ...seen]).toEqual([[`${API} CACHE=a`, `${WEB} CACHE=a`], new Set(['a']), new Set(['a'])]);
 });
 
+test.each([
+  ['restricted', 'restricted=CACHE'],
+  ['secret', 'secret=CACHE'],
+])('a plan masks a %s key that moves into a source, and warns unless that protects it too', async (kind, mark) => {
+  const value = 'CACHE=hidden';
+  await start({ ...HELD, 'api.env': value, 'web.env': value });
+  await p.ok('root', `policy set ${API} ${mark}`);
+  p.commit({ ...MOVED, 'shared.env': value, 'web.env': value });
+  const planned = async (options = ''): Promise<string> => p.ok('root', `plan ${p.SOURCE} ${options}`);
+  expect(await planned()).toContain(`CACHE is ${kind} in ${API}, but not in ${SHARED}`);
+  expect((await planned()) + (await planned('-o json'))).not.toContain('hidden');
+  await p.ok('root', `policy set ${SHARED} ${mark} --yes`);
+  expect(await planned()).not.toContain('but not in');
+});
+
+test('a plan that lists resolved values lists those of all consumers', async () => {
+  await start({ 'api.env': 'T=7', 'shared.env': 'T=500', 'web.env': 'PORT=1' });
+  expect(await plan({ 'api.env': 'T=7', 'shared.env': 'T=600', 'web.env': 'PORT=1' })).not.toContain('Resolved in');
+  const text = await plan({ 'api.env': EMPTY, 'shared.env': 'T=600', 'web.env': 'PORT=1' });
+  expect(text).toContain(`Resolved in ${API}\n  ~ T (text, own -> ${SHARED}): "7" -> "600"`);
+  expect(text).toContain(`Resolved in ${WEB}\n  ~ T (text, from ${SHARED}): "500" -> "600"`);
+});
+
 test('a consumer keeps its entry if the write to the source fails', async () => {
   await start(HELD);
   p.commit(MOVED);
