@@ -57,6 +57,8 @@ export interface Plan {
   readonly notes: Note[];
   /** The changes that involve inherited values, as consumers get them. */
   readonly resolved?: readonly ResolvedRow[] | undefined;
+  /** Namespace and key of the puts whose values a consumer masks. */
+  readonly masked?: ReadonlySet<string> | undefined;
   /** By namespace, those that have to be written before it. */
   readonly after?: WriteOrder['after'] | undefined;
 }

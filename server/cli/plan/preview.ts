@@ -82,28 +82,53 @@ function reachNotes(
   return (summary === null ? [] : [summary, ...truncateList(lines, LISTED_MAX)]).map((text) => ({ path: source, text }));
 }
 
-export function previewOf(linked: Linked, written: readonly Written[]): Preview {
+const idOf = ({ namespace, key }: LinkedEntry): string => `${namespace} ${key}`;
+
+/** Own entries of a consumer that stay, and whose values are put into its sources. An unreadable one counts if the source lacked the key. */
+function copiesIn(
+  linked: Linked,
+  consumer: string,
+  outcome: Outcome<LinkedEntry>,
+  puts: readonly LinkedEntry[],
+): readonly ResolvedChange<LinkedEntry>[] {
+  const sources = linked.links.get(consumer) ?? [];
+  return puts.flatMap((put) => {
+    if (!sources.includes(put.namespace)) return [];
+    const change = outcome.at(put.key);
+    if (change.before?.namespace !== consumer || change.after?.namespace !== consumer) return [];
+    const { value } = change.before;
+    const isCopy = value === undefined ? !linked.entriesOf(put.namespace).some(({ key }) => key === put.key) : value === put.value;
+    return isCopy ? { ...change, after: put } : [];
+  });
+}
+
+/** `masked` has namespace and key of the puts that some consumer masks as a whole. They must be shown nowhere else either. */
+export function previewOf(linked: Linked, written: readonly Written[]): Preview & { readonly masked: ReadonlySet<string> } {
   const changes = layerChanges(linked, written);
   const outcomes = resolveChanges(linked.layers, changes);
-  const masking = new ResolvedMasking(linked.policyOf, [
-    ...linked.layers.entries,
-    ...changes.flatMap((one) => (one.op === 'put' ? one.entry : [])),
-  ]);
+  const puts = changes.flatMap((one) => (one.op === 'put' ? one.entry : []));
+  const masking = new ResolvedMasking(linked.policyOf, [...linked.layers.entries, ...puts]);
+  const masked = new Set<string>();
   const rows = new Map<string, ResolvedRow & { readonly namespaces: string[] }>();
   const notes: Note[] = [];
+  const classify = (consumer: string, change: ResolvedChange<LinkedEntry>): Secrecy => {
+    const [{ after }, secrecy, text] = [change, masking.in(consumer, change), masking.warning(consumer, change)];
+    if (secrecy === 'whole' && after !== null && after.version === undefined) masked.add(idOf(after));
+    if (text !== null) notes.push({ path: consumer, text });
+    return secrecy;
+  };
   for (const [consumer, outcome] of [...outcomes].toSorted(([a], [b]) => (a < b ? -1 : 1))) {
+    for (const copy of copiesIn(linked, consumer, outcome, puts)) classify(consumer, copy);
     for (const change of outcome.changes()) {
       const { key, before, after } = change;
       const isInherited = (entry: LinkedEntry | null): boolean => entry !== null && entry.namespace !== consumer;
       if (!isInherited(before) && !isInherited(after)) continue;
-      const secrecy = masking.in(consumer, change);
+      const secrecy = classify(consumer, change);
       const sides = [before, after].map((entry) => (isInherited(entry) ? entry?.namespace : [entry?.type, entry?.value]));
       const name = JSON.stringify([key, secrecy, sides]);
       const followsSource = isInherited(after) && (before === null || before.namespace === after?.namespace);
       rows.set(name, rows.get(name) ?? { ...change, secrecy, followsSource, namespaces: [] });
       rows.get(name)?.namespaces.push(consumer);
-      const text = masking.warning(consumer, change);
-      if (text !== null) notes.push({ path: consumer, text });
     }
   }
   const reach = [...groupBy(written, ({ namespace }) => namespace)].flatMap(([source, own]) =>
@@ -114,7 +139,10 @@ export function previewOf(linked: Linked, written: readonly Written[]): Preview 
       own.map(({ operation }) => operation.key),
     ),
   );
-  return { rows: [...rows.values()], notes: [...reach, ...notes] };
+  const shown = Array.from(rows.values(), (row): ResolvedRow =>
+    row.after !== null && masked.has(idOf(row.after)) ? { ...row, secrecy: 'whole' } : row,
+  );
+  return { rows: shown, notes: [...reach, ...notes], masked };
 }
 
 interface Pending {

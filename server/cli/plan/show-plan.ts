@@ -21,9 +21,7 @@ export async function readSecrecy(connection: Connection, plan: Plan): Promise<S
   return secrecyIn(await readPolicies(connection.client, planReads(connection)), plan);
 }
 
-export function secrecyIn(policyOf: PolicyOf, { namespaces, resolved = [] }: Plan): SecrecyOf {
-  // A value that a consumer masks must not appear in the diff of its source.
-  const inherited = new Set(resolved.flatMap(({ key, after, secrecy }) => (secrecy === 'whole' ? `${after?.namespace} ${key}` : [])));
+export function secrecyIn(policyOf: PolicyOf, { namespaces, masked }: Plan): SecrecyOf {
   const known = new Map<string, { readonly masks: Masks; readonly expanding: ReadonlySet<string> }>();
   return (change) => {
     const { namespace, operation } = change;
@@ -35,7 +33,7 @@ export function secrecyIn(policyOf: PolicyOf, { namespaces, resolved = [] }: Pla
       found = { masks, expanding: new Set([...keysExpandingSecrets(masks, wanted), ...(planned?.masked ?? [])]) };
       known.set(namespace, found);
     }
-    return found.expanding.has(operation.key) || inherited.has(`${namespace} ${operation.key}`)
+    return found.expanding.has(operation.key) || masked?.has(`${namespace} ${operation.key}`) === true
       ? 'whole'
       : secrecyOf(found.masks, operation.key, ...sidesOf(change).map((side) => side?.value));
   };

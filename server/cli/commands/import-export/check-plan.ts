@@ -63,9 +63,9 @@ export async function checkPlan(
   const plan = ordered(await validate(), linked);
   const secrecyOf = secrecyIn(policyOf, plan);
   const written = plan.changes.filter(({ namespace }) => linked.concerns(namespace));
-  const { rows, notes } = previewOf(
+  const { rows, notes, masked } = previewOf(
     linked,
     written.map((change) => ({ ...change, operation: { ...change.operation, secret: secrecyOf(change) === 'whole' || undefined } })),
   );
-  return { ...plan, resolved: rows, notes: [...plan.notes, ...notes] };
+  return { ...plan, resolved: rows, masked, notes: [...plan.notes, ...notes] };
 }

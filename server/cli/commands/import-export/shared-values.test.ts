@@ -63,6 +63,20 @@ test.each([
   expect(await planned()).not.toContain('but not in');
 });
 
+test.each([
+  ['moves', 'root', EMPTY],
+  ['stays, because the pipeline may not read it', 'ci', EMPTY],
+  ['stays for a later commit', 'root', 'CACHE=hidden'],
+])('a restricted value is masked in its new source and in other consumers, if the own entry %s', async (_, who, own) => {
+  const files = { 'api.env': 'CACHE=hidden', 'shared.env': EMPTY, 'web.env': 'PORT=1' };
+  await start(files);
+  await p.ok('root', `policy set ${API} restricted=CACHE`);
+  p.commit({ ...files, 'api.env': own, 'shared.env': 'CACHE=hidden' });
+  const text = await p.ok(who, `plan ${p.SOURCE}`);
+  expect(text + (await p.ok(who, `apply ${p.SOURCE} -y -o json`))).not.toContain('hidden');
+  expect(text.match(/CACHE is restricted in shop\/api, but not in shop\/shared/g)).toHaveLength(1);
+});
+
 test('a plan that lists resolved values lists those of all consumers', async () => {
   await start({ 'api.env': 'T=7', 'shared.env': 'T=500', 'web.env': 'PORT=1' });
   expect(await plan({ 'api.env': 'T=7', 'shared.env': 'T=600', 'web.env': 'PORT=1' })).not.toContain('Resolved in');
