@@ -14,9 +14,12 @@ export function forwardingReads(send: Fetch): Fetch {
     // Only writes have a request id. Some reads are POST requests.
     const isRead = !('x-request-id' in headers);
     if (!isRead || !mayWait || isChosen || headers['accept'] !== 'application/json') return send(url, init);
+    const usual = { ...init, headers: { ...headers, 'x-confman-on-timeout': 'forward' } };
     // Retries get the node's usual wait, so that they outlast an election.
-    const wait = isUnavailable ? {} : { 'x-confman-max-wait': CATCH_UP };
-    const response = await send(url, { ...init, headers: { ...wait, ...headers, 'x-confman-on-timeout': 'forward' } });
+    const isShort = !isUnavailable && !('x-confman-max-wait' in headers);
+    let response = await send(url, isShort ? { ...usual, headers: { ...usual.headers, 'x-confman-max-wait': CATCH_UP } } : usual);
+    // Under a leader up to 0.4.0, the node has to apply a new API key itself, within the same wait.
+    if (isShort && response.status === 401) response = await response.text().then(async () => send(url, usual));
     isUnavailable = response.status === 503;
     return response;
   };
