@@ -14,7 +14,7 @@ import { Button, buttonStyle } from '../../ui/button.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
 import { paths } from '../paths.ts';
-import { commitLagText } from './strings.ts';
+import { commitLagText, withoutHistories } from './strings.ts';
 
 const bodies = {
   nothing: 'You have already seen a newer version than this node has. The page will load as soon as the node has caught up.',
@@ -64,7 +64,7 @@ function Waiting({ problem, data }: { readonly problem: Problem; readonly data: 
       title={
         report === undefined
           ? 'This node is behind'
-          : `${report.node} is at ${report.applied}, waiting for ${bare(report.required)}${lag === undefined ? '' : ` · ${commitLagText(lag)}`}`
+          : `${report.node} is at ${report.applied}, waiting for ${withoutHistories(report.required)}${lag === undefined ? '' : ` · ${commitLagText(lag)}`}`
       }
       actions={
         <Button data-waiting size="sm" disabled={!hydrated} onClick={() => void readFromLeader(report?.node ?? session.node)}>
@@ -76,11 +76,6 @@ function Waiting({ problem, data }: { readonly problem: Problem; readonly data: 
       {report?.reason === undefined ? null : ` The node says: ${report.reason}`}
     </Notice>
   );
-}
-
-/** Returns a token without its histories, in the form that people compare. */
-function bare(version: string): string {
-  return version.replaceAll(/[^,]*\//g, '');
 }
 
 /** Notice that a read has failed: what happened, the id to find it in the logs, and a button to try again. */

@@ -7,3 +7,8 @@ export function lagText(n: number | null): string {
 export function commitLagText(n: number | null): string {
   return `commit lag ${n === null ? 'unknown' : formatNumber(n)}`;
 }
+
+/** Returns a token in the form that people compare. */
+export function withoutHistories(token: string): string {
+  return token.replaceAll(/[^,]*\//g, '');
+}

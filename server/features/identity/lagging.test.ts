@@ -69,6 +69,20 @@ test('a new key reads no value that was restricted before it was made', async ()
   expect((await fixture.send(key, `GET ${ENTRY}?onTimeout=forward`, undefined, 1)).json['code']).toBe('reveal-required');
 });
 
+test('a client cannot select a method between nodes, on a named node or at the leader', async () => {
+  const fixture = await lagging();
+  const relay = vi.spyOn(fixture.apis.cluster.engine('n2'), 'relay');
+  for (const route of [
+    { 'x-confman-node': 'n1' },
+    { ...BRIEFLY, 'x-confman-consistency': 'linearizable', 'x-confman-on-timeout': 'forward' },
+  ]) {
+    await fixture.ok(`PUT ${ENTRY}`, { value: 'new' });
+    const headers = { ...fixture.admin, ...route, [NODE_METHOD_HEADER]: AUTHENTICATE_METHOD };
+    expect((await fixture.send(headers, `GET ${ENTRY}`, undefined, 1)).json['value']).toBe('new');
+  }
+  expect(relay.mock.calls.map(([, { headers }]) => headers[NODE_METHOD_HEADER])).toEqual([undefined, undefined]);
+});
+
 test('a new key waits for the node if the leader cannot authenticate it', async () => {
   const fixture = await lagging();
   const n2 = fixture.apis.cluster.engine('n2');
