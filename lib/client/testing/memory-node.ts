@@ -20,9 +20,10 @@ export class MemoryNode {
   readonly #streams = new Set<(text: string) => void>();
   #value = 'good';
   #revision = 1;
+  #skipped = 0;
 
   get token(): string {
-    return `1:${this.#revision}`;
+    return `1:${this.#revision + this.#skipped}`;
   }
 
   readonly fetch: Fetch = async (url, init) => {
@@ -31,7 +32,7 @@ export class MemoryNode {
     if (pathname.endsWith('/watch')) return this.#watch(init);
     if (pathname.endsWith('/permits')) return this.#permit(JSON.parse(init.body ?? '') as PermitRequest, init.signal);
     if (pathname.endsWith('/readers')) return this.#report(JSON.parse(init.body ?? '') as ReportReaderRequest);
-    const items = [{ ...entry, key: 'a', value: this.#value, revision: this.#revision, version: token }];
+    const items = [{ ...entry, key: 'a', value: this.#value, revision: this.#revision, version: `1:${this.#revision}` }];
     return this.#respond(200, { items, nextCursor: null });
   };
 
@@ -46,6 +47,13 @@ export class MemoryNode {
   /** Offers a candidate for `a`, whose value is also the id of its rollout; null withdraws it. */
   offer(value: string | null): void {
     this.#send('rollout', { id: value, changes: [{ op: 'put', key: 'a', revision: this.#revision, type: 'text', value }] });
+  }
+
+  /** Ends the streams, which cannot resume past a command that changed no entry, such as a rollback. @returns its token */
+  compact(): string {
+    this.#skipped += 1;
+    this.#send('compacted', { message: 'the history does not reach back' });
+    return this.token;
   }
 
   #send(event: string, data: unknown): void {

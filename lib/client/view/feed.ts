@@ -43,6 +43,11 @@ export class Feed {
   #idleStream: LinkedSignal | null = null;
   /** Version that the node of the next stream must have. */
   #streamVersion: string | undefined;
+  /**
+   * Position of a state that was listed beneath a candidate, and the missed writes that it includes. It may include a rollback, which only
+   * a stream reports, so the view keeps its earlier token until then.
+   */
+  #unconfirmed: { token: string | null; readonly included: readonly Demand[] } | null = null;
 
   /** @param error why the first state may be out of date */
   constructor(parts: FeedParts, error: ConfmanError | null) {
@@ -140,7 +145,8 @@ export class Feed {
           );
         if (mustList) await this.#relist(links);
         [mustList, links] = [false, undefined];
-        const { namespace, token } = state.head;
+        const { namespace } = state.head;
+        const { token } = this.#unconfirmed ?? state.head;
         const options = { namespace, prefix, restricted: source.restricted, since: token ?? undefined, minVersion: this.#streamVersion };
         const headers = { ...instanceHeaders, ...source.linkHeaders };
         for await (const item of watchLive(exchange, { ...options, via: source.via, headers, signal: stream.signal })) {
@@ -150,7 +156,10 @@ export class Feed {
           if (item.type === 'relinked') links = item;
           this.#receive(item, stream);
           // A missed write that the stream has not delivered by now changed nothing, or the node lags. A list settles both.
-          mustList = item.type === 'compacted' || item.type === 'relinked' || (item.type === 'heartbeat' && this.#missedWrites.size > 0);
+          mustList =
+            item.type === 'compacted' ||
+            item.type === 'relinked' ||
+            (item.type === 'heartbeat' && this.#missedWrites.size > 0 && this.#unconfirmed === null);
           if (mustList) break;
         }
       } catch (cause) {
@@ -175,26 +184,40 @@ export class Feed {
     const { snapshot, error } = loaded;
     this.#parts.source.adopt(loaded);
     this.#parts.onList(loaded);
-    const changes = this.#parts.candidate.rebase(this.#parts.state.replace(snapshot));
+    const { candidate, state } = this.#parts;
+    this.#unconfirmed = { token: snapshot.token, included };
+    const changes = candidate.rebase(state.replace({ ...snapshot, token: this.#shownToken(snapshot.token) }));
     [this.#error, this.#streamVersion] = [error, links?.token];
-    for (const demand of included) this.#freshness.release(demand);
     this.#parts.onChange(changes);
     this.#parts.onStatus();
+  }
+
+  /** The token that the view may have, now that its published entries are at `token`. */
+  #shownToken<T extends string | null>(token: T, isOfferKnown = false): T | string {
+    const { candidate, state } = this.#parts;
+    if (this.#unconfirmed !== null && candidate.id !== null && !isOfferKnown) {
+      this.#unconfirmed.token = token;
+      return state.head.token ?? '0:0';
+    }
+    for (const demand of this.#unconfirmed?.included ?? []) this.#freshness.release(demand);
+    this.#unconfirmed = null;
+    return token;
   }
 
   #receive(item: LiveItem, stream: LinkedSignal): void {
     const nowMs = this.#parts.exchange.environment.now();
     switch (item.type) {
       case 'change':
-        this.#parts.onChange(this.#parts.candidate.rebase(this.#parts.state.apply(item.change, item.token, nowMs)));
+        this.#parts.onChange(this.#parts.candidate.rebase(this.#parts.state.apply(item.change, this.#shownToken(item.token), nowMs)));
         break;
       case 'rollout':
-        this.#parts.state.confirm(item.token, null);
+        this.#parts.state.confirm(this.#shownToken(item.token, true), null);
         this.#parts.candidate.receive(item.rollout);
+        this.advance();
         break;
       case 'heartbeat':
-        this.#parts.state.confirm(item.token, item.stale ? null : nowMs);
-        this.#freshness.advance(item.token);
+        this.#parts.state.confirm(this.#shownToken(item.token), item.stale ? null : nowMs);
+        this.advance();
         [this.#error, this.#idleStream] = [item.stale ? staleReplicaError() : null, stream];
         this.#parts.source.refresh();
         this.#reopenIfRequested();

@@ -48,6 +48,23 @@ describe('an instance', () => {
 });
 
 describe('a candidate', () => {
+  test.each([
+    [null, 'good'],
+    ['new', 'new'],
+  ])('is not shown under the token of a new list until the stream has said that it is %s', async (offered, value) => {
+    const view = await open();
+    await offer('new');
+    const token = node.compact();
+    await pass();
+    let seen: unknown;
+    const reached = view.atLeast(token).then(() => (seen = view.entry('a')?.value));
+    await pass();
+    expect([node.watches.length > 1, view.token, view.snapshot().token, seen]).toEqual([true, '1:1', '1:1', undefined]);
+    await offer(offered);
+    await reached;
+    expect([view.token, seen]).toEqual([token, value]);
+  });
+
   test('is not accepted while its check fails, which the reports name', async () => {
     let check = (): unknown => never;
     await open({ healthy: () => check() });
