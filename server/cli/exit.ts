@@ -75,7 +75,8 @@ export function explain(error: unknown): string {
     );
   }
   if (error.outcomeUnknown) lines.push('  read before you retry');
-  if (error.code === 'read-index-timeout') lines.push('  --consistency eventual takes what one node has, which may lack the newest writes');
+  if (error.code === 'read-index-timeout')
+    lines.push('  a command that only reads can use --consistency eventual, and may then miss the newest writes');
   if (error.code === 'unreachable') lines.push(...tlsHints(error.message));
   if (error.code === 'unauthenticated')
     lines.push(

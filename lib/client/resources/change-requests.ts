@@ -29,6 +29,8 @@ export interface RequestName {
 export interface ListRequestsOptions extends ReadOptions, PageOptions {
   /** Only the requests of this namespace. */
   readonly namespace?: string | undefined;
+  /** Without `namespace`: only namespaces whose names start with this. Nodes up to 0.4.0 refuse it. */
+  readonly prefix?: string | undefined;
   readonly state?: RequestState | undefined;
   /** `me`: only requests on which the caller has to act. */
   readonly waitingFor?: 'me' | undefined;
@@ -48,14 +50,14 @@ export class ChangeRequests {
 
   /** Lists the requests that the caller may see, newest first. */
   list(options: ListRequestsOptions = {}): Listing<RequestSummary, RequestList> {
-    const { namespace, state, waitingFor, limit } = options;
+    const { namespace, prefix, state, waitingFor, limit } = options;
     const path = `${namespace === undefined ? '/api/v1' : namespacePath(namespace)}/change-requests`;
     return new Listing(
       (cursor) =>
         this.#exchange.call({
           kind: 'read',
           method: 'GET',
-          path: path + query({ state, waitingFor, limit, cursor }),
+          path: path + query({ prefix, state, waitingFor, limit, cursor }),
           options,
           cacheable: false,
         }),

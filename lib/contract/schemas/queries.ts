@@ -165,6 +165,11 @@ export const RequestsQuery = z.strictObject({
 });
 export type RequestsQuery = z.infer<typeof RequestsQuery>;
 
+export const AllRequestsQuery = RequestsQuery.extend({
+  prefix: Prefix.meta({ description: 'Only namespaces whose names start with this' }),
+});
+export type AllRequestsQuery = z.infer<typeof AllRequestsQuery>;
+
 export const RequestQuery = z.strictObject({
   iteration: orNull(
     z

@@ -10,6 +10,7 @@ import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
 import { decodeCursor, encodeVectorCursor, isRevision, isText, reachingCursor } from '../../services/lists/cursor.ts';
 import { factsOf, fanOut } from '../../services/lists/fan-out.ts';
+import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import { timeOf } from '../../services/rows.ts';
 import { keepResolvedKeys } from '../schemas/required-keys.ts';
@@ -156,19 +157,23 @@ interface Scan {
   readonly more: boolean;
 }
 
-export async function scanRequests(services: Services, call: Call, query: Query<'changeRequests'>): Promise<Scan> {
+/** @param prefix leaves out the groups without a namespace that starts with it, so they may be down */
+export async function scanRequests(services: Services, call: Call, query: Query<'changeRequests'>, prefix = ''): Promise<Scan> {
   if (mayAskOlderNode(services)) return { parts: [await services.reads.ofCluster({ type: 'guard' }, call)], rows: [], more: false };
   if (query.namespace !== null) {
     const read = await services.reads.scan(query.namespace, query, call);
     return { parts: [read], ...read.data };
   }
-  const parts = await fanOut<'changeRequests'>(services, call, () => query);
+  const parts = await fanOut<'changeRequests'>(services, call, () => query, {
+    among: prefix === '' ? undefined : new GroupsOfNamespaces(services.map, [], [prefix]),
+  });
   const rows = parts.flatMap(({ data }) => data.rows).toSorted(newestFirst);
   return { parts, rows: rows.slice(0, query.rowsMax), more: rows.length > query.rowsMax || parts.some(({ data }) => data.more) };
 }
 
 export interface ListInput {
   readonly namespace: string | null;
+  readonly prefix?: string;
   readonly state: RequestState | null;
   readonly waitingFor: 'me' | null;
   readonly limit: number;
@@ -176,23 +181,23 @@ export interface ListInput {
 }
 
 export async function listRequests(services: Services, call: Call, input: ListInput): Promise<ReadResult<RequestList>> {
-  const { namespace, state, waitingFor, limit } = input;
+  const { namespace, prefix = '', state, waitingFor, limit } = input;
   const { principal } = call;
   const approvals = await approvalsFor(services, call, namespace);
-  const question = ['change-requests', namespace, state, waitingFor, principal.scope];
+  const question = ['change-requests', namespace, state, waitingFor, principal.scope, ...(prefix === '' ? [] : [prefix])];
   const cursor = input.cursor === null ? null : decodeCursor(services.engine, question, input.cursor, isPlace);
   const among = waitingFor !== null || state === 'open' || state === 'draft' ? 'active' : 'all';
   const items: RequestSummary[] = [];
   let before = cursor?.position ?? null;
   for (let scans = 1; ; scans += 1) {
     const query: Query<'changeRequests'> = { type: 'changeRequests', namespace, scope: principal.scope, among, before, rowsMax: SCAN_ROWS };
-    const { parts, rows, more } = await scanRequests(services, reachingCursor(call, cursor), query);
+    const { parts, rows, more } = await scanRequests(services, reachingCursor(call, cursor), query, prefix);
     const page = (hasNext: boolean): ReadResult<RequestList> => ({
       ...factsOf(parts),
       data: { items, nextCursor: hasNext ? encodeVectorCursor(services.engine, question, parts, before) : null },
     });
     for (const row of rows) {
-      const isListed = (state === null || row.state === state) && approvals.maySee(principal, row);
+      const isListed = row.namespace.startsWith(prefix) && (state === null || row.state === state) && approvals.maySee(principal, row);
       const summary = isListed ? summaryOf(services, approvals, principal, row, await awaitedBy(services, call, row)) : null;
       if (summary !== null && (waitingFor === null || summary.waitingForMe)) {
         if (items.length === limit) return page(true);

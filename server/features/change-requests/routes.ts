@@ -61,7 +61,7 @@ function editorAction(kind: 'close' | 'reopen' | 'cancel-auto-publish', id: stri
 }
 
 export const changeRequestRoutes = [
-  route<queries.RequestsQuery>({
+  route<queries.AllRequestsQuery>({
     id: 'listAllChangeRequests',
     method: 'GET',
     path: '/api/v1/change-requests',
@@ -69,7 +69,7 @@ export const changeRequestRoutes = [
     kind: 'read',
     summary: 'List change requests in all namespaces',
     description: 'Newest first. Editors, administrators and approvers see the requests of their namespaces. Only its author sees a draft.',
-    query: queries.RequestsQuery,
+    query: queries.AllRequestsQuery,
     answers: PAGE,
     handle: async ({ api, call, query }) => readAnswer(await listRequests(api.services, call, { ...query, namespace: null })),
   }),

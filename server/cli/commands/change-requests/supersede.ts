@@ -50,17 +50,31 @@ export async function* requestsOf(connection: Connection, options: ListRequestsO
   try {
     yield* connection.client.changeRequests.list({ ...planReads(connection), ...options });
   } catch (error) {
-    // The node has an earlier version, without requests.
-    if (!isConfmanError(error, 'not-found')) throw error;
+    // The node has an earlier version, without that parameter or without requests.
+    if (options.prefix !== undefined && isConfmanError(error, 'invalid-parameter'))
+      yield* requestsOf(connection, { ...options, prefix: undefined });
+    else if (!isConfmanError(error, 'not-found')) throw error;
   }
 }
 
-/** Lists the open requests. @param since adds those that were opened after this time, and are superseded by now */
-export async function listOpen(connection: Connection, since?: string): Promise<readonly RequestSummary[]> {
+function commonPrefix([first = '', ...others]: readonly string[]): string {
+  let prefix = first;
+  for (const name of others) while (!name.startsWith(prefix)) prefix = prefix.slice(0, -1);
+  return prefix;
+}
+
+/**
+ * Lists the open requests.
+ *
+ * @param names the listing includes all namespaces that start with one of these, and needs only their groups. Empty for all
+ * @param since adds those that were opened after this time, and are superseded by now
+ */
+export async function listOpen(connection: Connection, names: readonly string[], since?: string): Promise<readonly RequestSummary[]> {
+  const prefix = commonPrefix(names) || undefined;
   const listed: RequestSummary[] = [];
-  for await (const request of requestsOf(connection, { state: 'open' })) listed.push(request);
+  for await (const request of requestsOf(connection, { prefix, state: 'open' })) listed.push(request);
   if (since === undefined) return listed;
-  for await (const request of requestsOf(connection, { state: 'closed', limit: 100 })) {
+  for await (const request of requestsOf(connection, { prefix, state: 'closed', limit: 100 })) {
     if (request.createdAt <= since) break;
     if (request.superseded === true) listed.push(request);
   }

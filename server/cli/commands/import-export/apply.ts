@@ -48,7 +48,8 @@ const PLANS_MAX = 20;
 
 interface Planner {
   readonly saved: SavedPlan | null;
-  readonly make: (connection: Connection) => Promise<CoveringPlan>;
+  /** @param beforeReading gets the starts of the names of all namespaces that the plan covers; none if they are not known */
+  readonly make: (connection: Connection, beforeReading: (names: readonly string[]) => Promise<void>) => Promise<CoveringPlan>;
 }
 
 interface Review {
@@ -66,8 +67,10 @@ async function review(
   mayPropose: boolean,
   known: readonly RequestName[],
 ): Promise<Review> {
-  const listed = await listOpen(connection, saved?.seen?.until);
-  const made = await make(connection);
+  let listed: readonly RequestName[] = [];
+  const made = await make(connection, async (names) => {
+    listed = await listOpen(connection, names, saved?.seen?.until);
+  });
   const plan = await checked(run, connection, made, mayPropose);
   const found = await readOpen(run, connection, [...listed, ...known], made.coverage);
   const open = found.filter(({ request }) => request.state === 'open');
@@ -164,7 +167,7 @@ function plannerOf(run: Run, path: string): Planner {
   const saved = readSavedPlan(resolve(run.io.cwd, path));
   if (saved !== null) {
     refuseOptions(run, PLANNING, 'cannot change a saved plan: give it when you make the plan');
-    return { saved, make: (connection) => resumePlan(connection, saved) };
+    return { saved, make: async (connection, beforeReading) => beforeReading([]).then(async () => resumePlan(connection, saved)) };
   }
   if (!run.explicit('prefix') && !run.explicit('namespace'))
     refuseOptions(run, ['prune'], 'needs --prefix or --namespace, which limits what is deleted');
@@ -172,8 +175,16 @@ function plannerOf(run: Run, path: string): Planner {
   const read = openSource(run, path);
   // Standard input can be read only once.
   let first: ReturnType<SourceReader> | undefined;
-  const source: SourceReader = (listExisting) => (first ??= read(listExisting));
-  return { saved, make: (connection) => makePlan(connection, source, { ...valueOptions(run), strict: true, deletes }) };
+  const make: Planner['make'] = async (connection, beforeReading) => {
+    const readOnce: SourceReader = async (listExisting) => {
+      const source = await (first ??= read(listExisting));
+      const below = source.prefix === null ? [] : [`${source.prefix}/`];
+      await beforeReading([...source.namespaces, ...source.entries.map(({ namespace }) => namespace), ...below]);
+      return source;
+    };
+    return makePlan(connection, readOnce, { ...valueOptions(run), strict: true, deletes });
+  };
+  return { saved, make };
 }
 
 /** Adds the errors that `apply` would meet. */

@@ -1,4 +1,4 @@
-/** A group that is down stops only the imports that need it. */
+/** A group that is down stops only the imports and plans that need it. */
 import { expect, onTestFinished, test } from 'vitest';
 import { entry, shardsFixture } from '../../../features/shards/testing/shards-fixture.ts';
 import { outagesAt } from '../../../features/watch/testing/outages.ts';
@@ -6,7 +6,7 @@ import { TestWorkspace } from '../../testing/test-io.ts';
 
 const nodes = shardsFixture();
 
-test('import works while another group has no leader', async () => {
+test('import, plan and apply work while another group has no leader', async () => {
   const { api, apis, urls } = nodes();
   apis.cluster.raiseLevel();
   await nodes().group('g');
@@ -20,6 +20,9 @@ test('import works while another group has no leader', async () => {
   for (const [line, code, says] of [
     ['import --from env - -n near/new --yes', 0, '1 new'],
     ['import --from env - -n near/old --delete --yes', 0, '1 deleted'],
+    ['plan --from env - -n near/more', 0, '1 to add'],
+    ['apply --from env - -n near/more --prune --yes', 0, '1 added'],
+    ['plan --from env - -n far', 5, 'of g needs a quorum'],
     ['import --from env - -n far --yes', 5, 'of g needs a quorum'],
   ] as const) {
     const ended = await workspace.run(line.split(' '), { env, stdin: 'A=1\n' });
