@@ -89,10 +89,15 @@ export async function follow(parts: Parts, interrupted: AbortSignal, outlet?: Ou
     const running = (driver = new Driver(first, good, { ...supervision, source, workload, checksLast: true, onNotice: notice }));
     outlet?.onDriver(running);
     running.dispatch({ type: 'begin' });
+    // Somebody may have changed or removed a file.
+    const checkFiles = (wanted: Desired): void => {
+      if (running.has === wanted && !stopping.signal.aborted && isOutdated(wanted, reloader)) running.dispatch({ type: 'outdated' });
+    };
     const onWanted = (wanted: Desired, urgent: boolean): void => {
+      const isDeferred = urgent && reloader.isBusy;
       running.dispatch({ type: 'wanted', wanted, random: Math.random(), urgent });
-      // Somebody may have changed or removed a file.
-      if (running.has === wanted && isOutdated(wanted, reloader)) running.dispatch({ type: 'outdated' });
+      if (isDeferred) void reloader.idle().then(() => checkFiles(wanted));
+      else checkFiles(wanted);
     };
     follower = new Follower({ ...first, keys: ['*'] }, { source, plan, fallback, onUnusable: unusable, onNotice: notice, onWanted });
     if (first === NOTHING || first.replaces !== undefined) follower.refresh(true);

@@ -38,6 +38,10 @@ export class Reloader {
     return this.#attempts > 0;
   }
 
+  async idle(): Promise<void> {
+    while (this.isBusy) await this.#busy;
+  }
+
   /** Resolves, once no attempt is running, with whether a file may contain the candidate of a rollout. */
   async holdsCandidate(): Promise<boolean> {
     await this.#busy;

@@ -263,6 +263,18 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
       expect(await run.status).toBe(0);
     });
 
+    test('restores a removed file after a SIGHUP that comes while its command runs', async () => {
+      await settings({ port: '1' });
+      writeFileSync(path('held.liquid'), '{{ config.port }}');
+      // The first run removes the file and sends the signal. It ends once the template has been read again, which a pipe shows.
+      const first = `touch held.ran; rm held.conf held.liquid; mkfifo held.liquid; kill -HUP "$(cat held.pid)"; printf '{{ config.port }}' > held.liquid`;
+      writeFileSync(path('held.sh'), `test -e held.ran && exit; until test -s held.pid; do sleep 0.05; done; ${first}`);
+      const run = start(['render', '-n', namespace, 'held.liquid:held.conf:sh held.sh']);
+      writeFileSync(path('held.pid'), String(run.child.pid));
+      await eventually(() => expect(run.said().match(/wrote .*held\.conf/g), run.said()).toHaveLength(2));
+      expect(read('held.conf')).toBe('1');
+    });
+
     test('shows what it would change, writes once, and finishes a command that an end has cut off', async () => {
       await settings({ port: '1' });
       writeFileSync(path('once.liquid'), 'port {{ config.port }}\n');
