@@ -28,7 +28,6 @@ export class MemoryNode {
 
   readonly fetch: Fetch = async (url, init) => {
     const { pathname } = new URL(url);
-    const { token } = this;
     if (pathname.endsWith('/watch')) return this.#watch(init);
     if (pathname.endsWith('/permits')) return this.#permit(JSON.parse(init.body ?? '') as PermitRequest, init.signal);
     if (pathname.endsWith('/readers')) return this.#report(JSON.parse(init.body ?? '') as ReportReaderRequest);
