@@ -1,8 +1,8 @@
 /** Runs the probes of a program, and logs when their result changes. */
 import { systemEnvironment } from '../../../../../lib/client/environment.ts';
-import { HealthMonitor } from '../../../../../lib/client/view/health-monitor.ts';
+import { HealthMonitor } from '../../../../../lib/client/instance/health-monitor.ts';
 import { REPORT_MS } from '../../../../../lib/contract/rollouts.ts';
-import type { Health } from '../../../../../lib/client/view/health.ts';
+import type { Health } from '../../../../../lib/client/instance/health.ts';
 import type { Failure } from '../../../../../lib/contract/instances.ts';
 import type { Action, Fault, Variables } from '../probes/network.ts';
 

@@ -3,7 +3,7 @@ import { explain } from '../../../exit.ts';
 import type { Failure, FailureSource } from '../../../../../lib/contract/instances.ts';
 import type { Rendered } from '../render/target.ts';
 import type { Usage } from '../subscription/usage.ts';
-import type { Wanted } from './types.ts';
+import type { Wanted } from '../../../../../lib/client/instance/types.ts';
 
 export interface Desired extends Wanted, Usage {
   readonly rendered: Rendered;

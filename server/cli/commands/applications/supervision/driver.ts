@@ -3,15 +3,15 @@ import { pause, systemEnvironment } from '../../../../../lib/client/environment.
 import { type Failure, failureText } from '../../../../../lib/contract/instances.ts';
 import { backoffMs } from '../../../../../lib/kernel/backoff.ts';
 import { Checks } from './checks.ts';
-import { isLive } from './evidence.ts';
-import { begin, dueAtMs, same, step, wantsOf } from './supervisor.ts';
+import { isLive } from '../../../../../lib/client/instance/evidence.ts';
+import { begin, dueAtMs, same, step, wantsOf } from '../../../../../lib/client/instance/machine.ts';
 import type { RejectionReason } from '../../../../../lib/contract/rollouts.ts';
 import type { Fault, Variables } from '../probes/network.ts';
 import type { OpenSettings } from '../subscription/open-settings.ts';
 import type { Usage } from '../subscription/usage.ts';
 import type { Desired } from './desired.ts';
 import type { Supervision } from './options.ts';
-import type { Supervisor, SupervisorEffect, SupervisorEvent } from './types.ts';
+import type { Supervisor, SupervisorEffect, SupervisorEvent } from '../../../../../lib/client/instance/types.ts';
 
 /** The program, as `run`, `render` or `agent` reaches it. */
 export interface Workload {

@@ -7,7 +7,7 @@ import { commandProbe } from '../render/run-command.ts';
 import { durationOption } from '../subscription/open-settings.ts';
 import type { Run } from '../../../declaration.ts';
 import type { Action } from '../probes/network.ts';
-import type { SupervisorOptions } from './types.ts';
+import type { SupervisorOptions } from '../../../../../lib/client/instance/types.ts';
 
 export interface Supervision extends SupervisorOptions {
   readonly probes: readonly Action[];

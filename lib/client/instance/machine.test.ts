@@ -1,9 +1,9 @@
 /** Tests the state machines of `run` and `render` on virtual time. */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { debounce, settledAtMs } from './subscription/debounce.ts';
-import { candidate, type Setup, status500, wanted, World } from './testing/world.ts';
-import type { Failure } from '../../../../lib/contract/instances.ts';
+import { debounce, settledAtMs } from './debounce.ts';
+import { candidate, type Setup, status500, wanted, World } from '../testing/instance-world.ts';
+import type { Failure } from '../../contract/instances.ts';
 
 describe('settling', () => {
   test('waits for quiet, but not for ever, and adds the splay once', () => {

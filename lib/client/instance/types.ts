@@ -1,7 +1,7 @@
-/** State, events and effects of the machine in `supervisor.ts`. */
-import type { Health } from '../../../../../lib/client/view/health.ts';
-import type { Failure } from '../../../../../lib/contract/instances.ts';
-import type { DebounceOptions, Debounce } from '../subscription/debounce.ts';
+/** State, events and effects of the machine in `machine.ts`. */
+import type { Health } from './health.ts';
+import type { Failure } from '../../contract/instances.ts';
+import type { DebounceOptions, Debounce } from './debounce.ts';
 import type { Evidence, EvidenceOptions } from './evidence.ts';
 
 export interface SupervisorOptions extends DebounceOptions, EvidenceOptions {

@@ -1,6 +1,6 @@
 /** What is known about a program since its last start or reload. Pure: the time is an argument. */
-import type { Health } from '../../../../../lib/client/view/health.ts';
-import type { Failure } from '../../../../../lib/contract/instances.ts';
+import type { Health } from './health.ts';
+import type { Failure } from '../../contract/instances.ts';
 
 export interface EvidenceOptions {
   /** Time for which the program has to run with new values before they count as working. */

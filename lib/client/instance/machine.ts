@@ -3,10 +3,10 @@
  * time, and returns effects. There is at most one program. A new one starts only when no process of the old one is left, and gets all
  * changes made until then. For `render`, the program is somebody else's, and is only ever reloaded.
  */
-import { debounce, settledAtMs } from '../subscription/debounce.ts';
+import { debounce, settledAtMs } from './debounce.ts';
 import { checked, isDown, loaded, noEvidence } from './evidence.ts';
-import type { Health } from '../../../../../lib/client/view/health.ts';
-import type { Failure } from '../../../../../lib/contract/instances.ts';
+import type { Health } from './health.ts';
+import type { Failure } from '../../contract/instances.ts';
 import type { Step, Supervisor, SupervisorEffect, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
 
 /** @param good the last known good settings */

@@ -1,9 +1,9 @@
 /** The supervisor of `run` and `render` on virtual time. */
-import { type Health, afterCheck, beginHealth } from '../../../../../lib/client/view/health.ts';
-import { isLive } from '../supervision/evidence.ts';
-import { begin, dueAtMs, step } from '../supervision/supervisor.ts';
-import type { Failure } from '../../../../../lib/contract/instances.ts';
-import type { Supervisor, SupervisorEvent, SupervisorOptions, Wanted } from '../supervision/types.ts';
+import { type Health, afterCheck, beginHealth } from '../instance/health.ts';
+import { isLive } from '../instance/evidence.ts';
+import { begin, dueAtMs, step } from '../instance/machine.ts';
+import type { Failure } from '../../contract/instances.ts';
+import type { Supervisor, SupervisorEvent, SupervisorOptions, Wanted } from '../instance/types.ts';
 
 const options: SupervisorOptions = {
   settleMs: 250,
