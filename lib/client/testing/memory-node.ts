@@ -48,9 +48,10 @@ export class MemoryNode {
     this.#send('rollout', { id: value, changes: [{ op: 'put', key: 'a', revision: this.#revision, type: 'text', value }] });
   }
 
-  /** Ends the streams, which cannot resume past a command that changed no entry, such as a rollback. @returns its token */
-  compact(): string {
-    this.#skipped += 1;
+  /** Ends the streams, which cannot resume past a write of `value`, or else a command such as a rollback. @returns its token */
+  compact(value?: string): string {
+    if (value === undefined) this.#skipped += 1;
+    else [this.#value, this.#revision] = [value, this.#revision + 1];
     this.#send('compacted', { message: 'the history does not reach back' });
     return this.token;
   }

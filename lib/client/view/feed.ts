@@ -187,36 +187,49 @@ export class Feed {
     const { candidate, state } = this.#parts;
     this.#unconfirmed = { token: snapshot.token, included };
     const changes = candidate.rebase(state.replace({ ...snapshot, token: this.#shownToken(snapshot.token) }));
+    this.#confirm();
     [this.#error, this.#streamVersion] = [error, links?.token];
     this.#parts.onChange(changes);
     this.#parts.onStatus();
   }
 
   /** The token that the view may have, now that its published entries are at `token`. */
-  #shownToken<T extends string | null>(token: T, isOfferKnown = false): T | string {
+  #shownToken<T extends string | null>(token: T): T | string {
+    if (this.#unconfirmed === null) return token;
+    this.#unconfirmed.token = token;
+    return this.#parts.state.head.token ?? '0:0';
+  }
+
+  /** Gives a listed state its token, unless it has a candidate that may have been withdrawn. @returns whether there is a new snapshot */
+  #confirm(isOfferKnown = false): boolean {
     const { candidate, state } = this.#parts;
-    if (this.#unconfirmed !== null && candidate.id !== null && !isOfferKnown) {
-      this.#unconfirmed.token = token;
-      return state.head.token ?? '0:0';
-    }
-    for (const demand of this.#unconfirmed?.included ?? []) this.#freshness.release(demand);
+    if (this.#unconfirmed === null || (candidate.id !== null && !isOfferKnown)) return false;
+    state.setToken(this.#unconfirmed.token);
+    for (const demand of this.#unconfirmed.included) this.#freshness.release(demand);
     this.#unconfirmed = null;
-    return token;
+    return true;
   }
 
   #receive(item: LiveItem, stream: LinkedSignal): void {
     const nowMs = this.#parts.exchange.environment.now();
     switch (item.type) {
-      case 'change':
-        this.#parts.onChange(this.#parts.candidate.rebase(this.#parts.state.apply(item.change, this.#shownToken(item.token), nowMs)));
+      case 'change': {
+        const changes = this.#parts.candidate.rebase(this.#parts.state.apply(item.change, this.#shownToken(item.token), nowMs));
+        this.#confirm();
+        this.#parts.onChange(changes);
         break;
-      case 'rollout':
-        this.#parts.state.confirm(this.#shownToken(item.token, true), null);
+      }
+      case 'rollout': {
+        this.#parts.state.confirm(this.#shownToken(item.token), null);
+        const isNew = this.#confirm(true);
         this.#parts.candidate.receive(item.rollout);
+        if (isNew) this.#parts.onChange([]);
         this.advance();
         break;
+      }
       case 'heartbeat':
         this.#parts.state.confirm(this.#shownToken(item.token), item.stale ? null : nowMs);
+        if (this.#confirm()) this.#parts.onChange([]);
         this.advance();
         [this.#error, this.#idleStream] = [item.stale ? staleReplicaError() : null, stream];
         this.#parts.source.refresh();

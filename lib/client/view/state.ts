@@ -66,7 +66,7 @@ export class NamespaceState {
     this.#changeToken = head.token;
   }
 
-  /** Token of the last `apply` or `replace`. */
+  /** Token of the last `apply`, `replace` or `setToken`. */
   get changeToken(): string | null {
     return this.#changeToken;
   }
@@ -79,7 +79,7 @@ export class NamespaceState {
     return this.#head;
   }
 
-  /** Returns the same object until the next `apply` or `replace`. */
+  /** Returns the same object until the next `apply`, `replace` or `setToken`. */
   snapshot(): Snapshot {
     return (this.#snapshot ??= { ...this.#head, token: this.#changeToken, entries: new Map(this.#entries) });
   }
@@ -88,6 +88,11 @@ export class NamespaceState {
   confirm(token: string, atMs: number | null): void {
     this.#head = { ...this.#head, token, confirmedAtMs: atMs ?? this.#head.confirmedAtMs };
     if (this.#snapshot !== null) this.#snapshot.confirmedAtMs = this.#head.confirmedAtMs;
+  }
+
+  /** Gives the entries the token that was withheld when they changed. */
+  setToken(token: string | null): void {
+    [this.#head, this.#changeToken, this.#snapshot] = [{ ...this.#head, token }, token, null];
   }
 
   /** Applies all changes of one command. */

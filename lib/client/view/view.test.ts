@@ -4,6 +4,7 @@ import { describe, expect, test, vi } from 'vitest';
 import {
   applied,
   client,
+  file,
   healthy,
   lastOnRollout,
   never,
@@ -62,7 +63,22 @@ describe('a candidate', () => {
     expect([node.watches.length > 1, view.token, view.snapshot().token, seen]).toEqual([true, '1:1', '1:1', undefined]);
     await offer(offered);
     await reached;
-    expect([view.token, seen]).toEqual([token, value]);
+    expect([view.token, view.snapshot().token, seen]).toEqual([token, token, value]);
+  });
+
+  test.each([
+    ['the list has replaced it', () => undefined],
+    ['the stream withdraws it', () => node.offer(null)],
+    ['a change replaces it', () => node.write('later')],
+  ])('leaves no old token in the snapshot, the report and the saved state once %s', async (how, end) => {
+    const view = await open();
+    await offer('new');
+    node.compact(how.startsWith('the list') ? 'new' : undefined);
+    await pass();
+    end();
+    await pass(2000);
+    const tokens = [view.token, view.snapshot().token, node.reports.at(-1)?.version, [...file.values()][0]?.token];
+    expect(tokens).toEqual(tokens.map(() => node.token));
   });
 
   test('is not accepted while its check fails, which the reports name', async () => {
