@@ -89,15 +89,17 @@ export async function follow(parts: Parts, interrupted: AbortSignal, outlet?: Ou
     const running = (driver = new Driver(first, good, { ...supervision, source, workload, checksLast: true, onNotice: notice }));
     outlet?.onDriver(running);
     running.dispatch({ type: 'begin' });
+    let latest = first;
     // Somebody may have changed or removed a file.
-    const checkFiles = (wanted: Desired): void => {
-      if (running.has === wanted && !stopping.signal.aborted && isOutdated(wanted, reloader)) running.dispatch({ type: 'outdated' });
+    const checkFiles = (): void => {
+      if (running.has === latest && !stopping.signal.aborted && isOutdated(latest, reloader)) running.dispatch({ type: 'outdated' });
     };
     const onWanted = (wanted: Desired, urgent: boolean): void => {
       const isDeferred = urgent && reloader.isBusy;
+      latest = wanted;
       running.dispatch({ type: 'wanted', wanted, random: Math.random(), urgent });
-      if (isDeferred) void reloader.idle().then(() => checkFiles(wanted));
-      else checkFiles(wanted);
+      if (isDeferred) void reloader.idle().then(checkFiles);
+      else checkFiles();
     };
     follower = new Follower({ ...first, keys: ['*'] }, { source, plan, fallback, onUnusable: unusable, onNotice: notice, onWanted });
     if (first === NOTHING || first.replaces !== undefined) follower.refresh(true);

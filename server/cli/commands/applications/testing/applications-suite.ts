@@ -275,6 +275,19 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
       expect(read('held.conf')).toBe('1');
     });
 
+    test('restores it as well if a key that no template uses changes before that command ends', async () => {
+      await settings({ port: '1' });
+      writeFileSync(path('late.liquid'), '{{ config.port }}');
+      const [pipe, serve] = ['rm late.liquid; mkfifo late.liquid', `printf '{{ config.port }}' > late.liquid`];
+      const first = `touch late.ran; rm late.conf; ${pipe}; kill -HUP "$(cat late.pid)"; ${serve}; ${pipe}; echo yes > late.read; ${serve}`;
+      writeFileSync(path('late.sh'), `test -e late.ran && exit; until test -s late.pid; do sleep 0.05; done; ${first}`);
+      const run = start(['render', '-n', namespace, 'late.liquid:late.conf:sh late.sh']);
+      writeFileSync(path('late.pid'), String(run.child.pid));
+      await eventually(() => expect(read('late.read')).toBe('yes\n'));
+      await ask('PUT', 'unused', '1');
+      await eventually(() => expect(run.said().match(/wrote .*late\.conf/g), run.said()).toHaveLength(2));
+    });
+
     test('shows what it would change, writes once, and finishes a command that an end has cut off', async () => {
       await settings({ port: '1' });
       writeFileSync(path('once.liquid'), 'port {{ config.port }}\n');
