@@ -1,14 +1,24 @@
 /** The restart permit of one instance: it asks before the program switches to other values, and reports how the switch has ended. */
 import { type Failure, SERVICE_HEADER } from '../contract/instances.ts';
-import { PERMIT_POLL_MS, type PermitState, SWITCH_NAMESPACES_MAX, type SwitchStatus } from '../contract/restarts.ts';
-import { INSTANCE_HEADER, REPORT_MS } from '../contract/rollouts.ts';
+import {
+  AVAILABILITIES,
+  type Availability,
+  CONTAINS_HEADER,
+  PERMIT_POLL_MS,
+  type PermitState,
+  SWITCH_NAMESPACES_MAX,
+  type SwitchStatus,
+} from '../contract/restarts.ts';
+import { INSTANCE_HEADER, REPORT_MS, SILENT_MS } from '../contract/rollouts.ts';
 import type { Permit, PermitRequest } from '../contract/schemas/restarts.ts';
 import { linkedSignal } from '../kernel/on-abort.ts';
 import { pauseBefore } from './backoff.ts';
 import { pause } from './environment.ts';
 import { ConfmanError, isConfmanError } from './errors.ts';
 import type { Exchange } from './exchange.ts';
-import { type Switch, digestOf, pacedParts } from './switch.ts';
+import type { Outage } from './instance/types.ts';
+import { type PendingWrite, type Switch, contains, digestOf, pacedParts, pendingWrites } from './switch.ts';
+import { isUnknownField } from './view/reporter.ts';
 
 export type WaitReason = 'waiting' | 'held' | 'unreachable';
 
@@ -19,7 +29,10 @@ export interface PermitOptions {
   readonly onWait?: ((reason: WaitReason) => void) | undefined;
 }
 
-type Target = Pick<PermitRequest, 'values' | 'namespaces'>;
+type Target = Pick<PermitRequest, 'values' | 'namespaces'> & {
+  /** See `CONTAINS_HEADER`. */
+  readonly contained?: readonly string[];
+};
 
 /** What a wait for a permit has learned. A wait that replaces another one takes this over, or frequent writes would prolong an outage. */
 interface Delay {
@@ -31,6 +44,8 @@ interface Delay {
 
 /** Time for a renewal, and for final reports before the caller goes on. */
 const requestMs = 3000;
+/** Time for the report of a shutdown, which only keeps a warning out of the coverage and ends an outage early. */
+const stopMs = 500;
 /** Time for asking, beyond the node's wait. A whole fleet asks at once, and early retries would add to that load. */
 const askMs = 10_000;
 /** Without a response, an instance goes ahead at a random time in this range, so that a fleet does not do so at once. */
@@ -42,9 +57,10 @@ const retry = { attemptsMax: Infinity, pauseMsBase: 100, pauseMsMax: 2000 };
 const waitingPauseMsMax = 10_000;
 
 export class Permits {
+  /** Views name it as their `processId`. */
+  readonly id: string;
   readonly #exchange: Exchange;
   readonly #options: PermitOptions;
-  readonly #instance: string;
   readonly #closed = new AbortController();
   readonly #reports = new Set<Promise<void>>();
   #sequence = 0;
@@ -54,11 +70,14 @@ export class Permits {
   /** The switch that `fail` has reported, until the next one. */
   #failed: Target | null = null;
   #delay: Delay | null = null;
+  #pending: readonly PendingWrite[] = [];
+  /** The reports of the latest availability. `isKnown` once the cluster may count the instance as down. */
+  #availability: { readonly status: Availability; readonly stop: () => void; isKnown: boolean } | null = null;
 
   constructor(exchange: Exchange, options: PermitOptions = {}) {
     this.#exchange = exchange;
     this.#options = options;
-    this.#instance = exchange.environment.uniqueId();
+    this.id = exchange.environment.uniqueId();
   }
 
   /**
@@ -79,7 +98,10 @@ export class Permits {
     }
     // A restart for one namespace counts against the limits of the others too.
     for (const { namespace } of change.to) if (!parts.has(namespace)) parts.set(namespace, { namespace });
-    const target = { values: digestOf(change), namespaces: [...parts.values()].slice(0, SWITCH_NAMESPACES_MAX) };
+    const values = digestOf(change);
+    if ([...parts.values()].some(({ keys }) => keys !== undefined)) this.#pending = pendingWrites(this.#pending, change);
+    const contained = this.#pending.filter((one) => one.digest !== values && contains(change.to, one)).map(({ digest }) => digest);
+    const target = { values, namespaces: [...parts.values()].slice(0, SWITCH_NAMESPACES_MAX), contained };
     if (holding !== null || change.failing === true) return void this.#hold(target, holding?.origin ?? change.from);
     const waiting = linkedSignal(this.#closed.signal, ...(signal === undefined ? [] : [signal]));
     const delay = (this.#delay = this.#nextDelay(target));
@@ -124,6 +146,21 @@ export class Permits {
     this.#report(target, 'healthy', undefined);
   }
 
+  /** Reports that the program does not serve, so that no other instance of its service is stopped in its place; null when it does again. */
+  setOutage(running: Switch['to'], outage: Outage | null): void {
+    this.#announce(running, outage?.status ?? 'ready', outage?.failure);
+  }
+
+  /** Reports that the values of the program's start work. That ends the hold of a rollback to them. */
+  prove(running: Omit<Switch, 'from'>): void {
+    this.#announce(running.to, 'proven', undefined, digestOf(running));
+  }
+
+  /** Reports a shutdown. @param failure null if it is a clean one */
+  stop(running: Switch['to'], failure: Failure | null): void {
+    this.#announce(running, 'stopped', failure ?? undefined);
+  }
+
   /** Returns the permit without a verdict, because the program has not switched. */
   cancel(): void {
     this.#end('cancelled');
@@ -134,6 +171,42 @@ export class Permits {
     this.cancel();
     if (this.#reports.size > 0) await this.#delivered();
     this.#closed.abort();
+  }
+
+  /** An outage is a lease, so its report is repeated. Any other is retried only until that lease has expired. */
+  #announce(running: Switch['to'], status: Availability, failure: Failure | undefined, values = '-'): void {
+    const { environment } = this.#exchange;
+    const before = this.#availability;
+    if (running.length === 0 || before?.status === 'stopped') return;
+    const reporting = linkedSignal(this.#closed.signal);
+    const { signal } = reporting;
+    const current = { status, stop: () => reporting.abort(), isKnown: before?.isKnown ?? false };
+    const isDown = status === 'unready' || status === 'failing';
+    const namespaces = running.slice(0, SWITCH_NAMESPACES_MAX).map(({ namespace }) => ({ namespace }));
+    const endMs = isDown ? Infinity : environment.now() + SILENT_MS;
+    const report = async (): Promise<void> => {
+      if (status === 'ready' && !current.isKnown) return;
+      current.isKnown ||= isDown;
+      for (let failures = 0; environment.now() < endMs;) {
+        const state = await this.#send({ values, namespaces, status, failure, sequence: ++this.#sequence }, signal);
+        if (!isDown && state !== null) current.isKnown = false;
+        // A shutdown does not wait for a cluster that is unavailable.
+        if (!isDown && (state !== null || status === 'stopped')) return;
+        failures = state === null ? failures + 1 : 0;
+        await pause(environment, state === null ? this.#backoffMs(failures, REPORT_MS) : REPORT_MS, signal);
+      }
+    };
+    before?.stop();
+    this.#availability = current;
+    const reported = report()
+      .catch(() => undefined)
+      .finally(() => reporting.release());
+    if (status === 'stopped') this.#track(reported);
+  }
+
+  #track(delivery: Promise<void>): void {
+    const report: Promise<void> = delivery.catch(() => undefined).finally(() => this.#reports.delete(report));
+    this.#reports.add(report);
   }
 
   #nextDelay({ values }: Target): Delay {
@@ -212,10 +285,7 @@ export class Permits {
       for (let failures = 0; (await this.#send(request, signal)) === null && environment.now() < endMs; failures++)
         await pause(environment, this.#backoffMs(failures), signal);
     };
-    const report: Promise<void> = deliver()
-      .catch(() => undefined)
-      .finally(() => this.#reports.delete(report));
-    this.#reports.add(report);
+    this.#track(deliver());
   }
 
   async #delivered(): Promise<void> {
@@ -230,11 +300,15 @@ export class Permits {
   }
 
   /** @returns null if the request has failed */
-  async #send(body: PermitRequest, signal: AbortSignal): Promise<PermitState | null> {
+  async #send({ contained = [], ...body }: PermitRequest & Target, signal: AbortSignal): Promise<PermitState | null> {
     const { service } = this.#options;
-    const headers = { [INSTANCE_HEADER]: this.#instance, ...(service === undefined ? {} : { [SERVICE_HEADER]: service }) };
+    const headers = {
+      [INSTANCE_HEADER]: this.id,
+      ...(service === undefined ? {} : { [SERVICE_HEADER]: service }),
+      ...(contained.length === 0 ? {} : { [CONTAINS_HEADER]: contained.join() }),
+    };
     const lasting = body.status === 'waiting' || body.status === 'held';
-    const timeoutMs = body.status === 'requested' ? askMs : requestMs;
+    const timeoutMs = body.status === 'requested' ? askMs : body.status === 'stopped' ? stopMs : requestMs;
     const limits = lasting ? { maxWaitMs: PERMIT_POLL_MS, timeoutMs: PERMIT_POLL_MS + askMs } : { timeoutMs };
     try {
       const { data } = await this.#exchange.call<Permit>({
@@ -249,8 +323,9 @@ export class Permits {
       });
       return data.state;
     } catch (error) {
-      // Nodes of earlier releases do not have the route.
-      return isConfmanError(error) && error.status === 404 ? 'none' : null;
+      // Nodes up to 0.2.0 do not have the route, and those up to 0.4.0 take no availability.
+      const isUnknown = isUnknownField(error) && AVAILABILITIES.some((one) => one === body.status);
+      return isUnknown || (isConfmanError(error) && error.status === 404) ? 'none' : null;
     }
   }
 }

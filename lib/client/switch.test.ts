@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { digestOf, pacedParts } from './switch.ts';
+import { type PendingWrite, digestOf, pacedParts, pendingWrites } from './switch.ts';
 import { mergeLayers } from './view/merge.ts';
 import type { Snapshot } from './view/state.ts';
 
@@ -15,6 +15,7 @@ const CANDIDATE: Snapshot = { ...published({ a: 2, b: 1 }), rollout: { id: 'r', 
 test.each([
   ['a write that is not paced', BASE, published({ a: 2, b: 1 }), []],
   ['a paced write', BASE, published({ a: 2 }, 1), [{ keys: ['a', 'b'] }]],
+  ['a return to values from before a paced write', published({ a: 2 }, 1), BASE, []],
   ['a candidate', BASE, CANDIDATE, [{ candidate: 'r' }]],
   ['a rollback', CANDIDATE, BASE, [{ leaves: 'r' }]],
   ['a publication', CANDIDATE, published({ a: 2, b: 1 }, 1), []],
@@ -37,4 +38,16 @@ test("a source's changes are paced as far as they show, and its writes by the co
   expect(parts(BASE, before, after)).toEqual(['shared', 'shop'].map((namespace) => ({ namespace, keys: ['s'] })));
   expect(parts(published({ s: 9 }), before, after)).toEqual([]);
   expect(parts(BASE, before, { ...after, rollout: { id: 'r', published: before } })).toEqual([{ namespace: 'shared', candidate: 'r' }]);
+});
+
+test('a write stays pending through writes to other keys, until one of its own is written again', () => {
+  let pending: readonly PendingWrite[] = [];
+  const keysAfter = (revisions: Readonly<Record<string, number>>): readonly string[] => {
+    pending = pendingWrites(pending, { from: [BASE], to: [published(revisions)] });
+    return pending.map(({ changes }) => changes.map(({ key }) => key).join(''));
+  };
+  expect(keysAfter({ a: 2, b: 1 })).toEqual(['a']);
+  expect(keysAfter({ a: 2, b: 2 })).toEqual(['a', 'ab']);
+  expect(keysAfter({ a: 2, b: 3 })).toEqual(['a', 'ab']);
+  expect(keysAfter({ a: 1, b: 3 })).toEqual(['b']);
 });

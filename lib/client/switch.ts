@@ -1,5 +1,5 @@
 /** Describes a program's switch from one state of its namespaces to another, for a request for a permit. Pure. */
-import { SWITCH_KEYS_MAX } from '../contract/restarts.ts';
+import { CONTAINS_MAX, SWITCH_KEYS_MAX } from '../contract/restarts.ts';
 import type { NamespaceSwitch } from '../contract/schemas/restarts.ts';
 import type { Snapshot } from './view/state.ts';
 
@@ -23,7 +23,8 @@ function differs(a: Snapshot, b: Snapshot, key: string): boolean {
 function switchOf(from: Snapshot, to: Snapshot, uses: Switch['uses']): NamespaceSwitch | null {
   const { namespace } = to;
   const [before, after] = [publishedOf(from), publishedOf(to)];
-  const mayBePaced = before.pacedChanges === undefined || before.pacedChanges !== after.pacedChanges;
+  // A return to an earlier state tries no write.
+  const mayBePaced = (before.pacedChanges ?? -1) < (after.pacedChanges ?? Infinity);
   const isSameRollout = from.rollout?.id === to.rollout?.id;
   if (from === to || (isSameRollout && !mayBePaced)) return null;
   const changed = [...new Set([...from.entries.keys(), ...to.entries.keys()])].filter(
@@ -83,7 +84,7 @@ function hashOf(text: string, factor: number): number {
 }
 
 /** Equal for instances that will run the same revisions, in whatever order they have learned them. It says nothing about a value. */
-export function digestOf({ to, uses }: Switch): string {
+export function digestOf({ to, uses }: Partial<Switch> & Pick<Switch, 'to'>): string {
   const names = to.flatMap(({ namespace, entries, rollout }) => [
     ...(rollout === undefined ? [] : [`${namespace}\n${rollout.id}`]),
     ...[...entries.values()]
@@ -93,4 +94,32 @@ export function digestOf({ to, uses }: Switch): string {
   return [0x9e_37_79_b1, 0x85_eb_ca_6b]
     .map((factor) => names.reduce((sum, name) => (sum + hashOf(name, factor)) >>> 0, 0).toString(36))
     .join('-');
+}
+
+/** Published values that a program has been offered and does not run yet. */
+export interface PendingWrite {
+  readonly digest: string;
+  /** How they differ from what it runs. `value` is undefined for a deletion. */
+  readonly changes: readonly { readonly namespace: string; readonly key: string; readonly value: string | undefined }[];
+}
+
+export function contains(snapshots: readonly Snapshot[], { changes }: PendingWrite): boolean {
+  const entriesOf = new Map(snapshots.map(({ namespace, entries }) => [namespace, entries]));
+  return changes.every(({ namespace, key, value }) => entriesOf.get(namespace)?.get(key)?.value === value);
+}
+
+/** Adds the published values of a switch, and drops those that were run or written over. The oldest are the likeliest to be held. */
+export function pendingWrites(before: readonly PendingWrite[], { from, to, uses }: Switch): readonly PendingWrite[] {
+  const published = to.map(publishedOf);
+  const changes = published.flatMap((after) => {
+    const { namespace, entries } = after;
+    const running = publishedOf(from.find((one) => one.namespace === namespace) ?? after);
+    return [...new Set([...running.entries.keys(), ...entries.keys()])]
+      .filter((key) => differs(running, after, key) && (uses?.(namespace, key) ?? true))
+      .map((key) => ({ namespace, key, value: entries.get(key)?.value }));
+  });
+  const digest = digestOf({ to: published, uses });
+  const hasCandidate = from.some(({ rollout }) => rollout !== undefined);
+  const kept = before.filter((one) => one.digest !== digest && contains(published, one) && (hasCandidate || !contains(from, one)));
+  return changes.length === 0 ? kept : [...kept.slice(0, CONTAINS_MAX - 1), { digest, changes }];
 }

@@ -10,6 +10,9 @@ export const TRAITS_HEADER = 'x-confman-traits';
 export const TRAITS = ['canary', 'health-check'] as const;
 export type Trait = (typeof TRAITS)[number];
 
+/** On a stream: the id under which the process asks for permits. A process may have several streams of one namespace. */
+export const PROCESS_HEADER = 'x-confman-process';
+
 export const FAILURE_SOURCES = [
   'program',
   'apply',

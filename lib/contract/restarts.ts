@@ -5,6 +5,22 @@ import { type Failure, failureText } from './instances.ts';
 export const SWITCH_STATUSES = ['requested', 'waiting', 'held', 'switching', 'healthy', 'failed', 'cancelled'] as const;
 export type SwitchStatus = (typeof SWITCH_STATUSES)[number];
 
+/**
+ * What an instance says about its program, apart from any switch. It is `unready` while it starts or after a failed check, and `failing`
+ * once that is a verdict. `proven` means ready, and that the values of its start have worked.
+ */
+export const AVAILABILITIES = ['unready', 'failing', 'ready', 'proven', 'stopped'] as const;
+export type Availability = (typeof AVAILABILITIES)[number];
+
+/** Why an instance counts against `maxUnavailable`. */
+export const UNAVAILABLE_STATES = ['failing', 'unready', 'switching'] as const;
+export type UnavailableState = (typeof UNAVAILABLE_STATES)[number];
+
+/** With commas, the digests of earlier writes that the requested values still contain. A hold on one of them applies too. */
+export const CONTAINS_HEADER = 'x-confman-contains';
+export const CONTAINS_MAX = 8;
+export const DIGEST = /^[\w-]{1,64}$/;
+
 /** `none`: the switch needs no permit, or has ended. */
 export const PERMIT_STATES = ['granted', 'waiting', 'held', 'none'] as const;
 export type PermitState = (typeof PERMIT_STATES)[number];

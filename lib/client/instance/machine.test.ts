@@ -161,7 +161,8 @@ describe('evidence', () => {
   });
 
   test.for([
-    ['has never passed', [status500], null, ['reject 2 http-probe']],
+    ['has not passed yet', [status500], null, ['abandon 2 http-probe']],
+    ['has not passed within the startup timeout', Array.from({ length: 12 }, () => status500), null, ['reject 2 http-probe']],
     ['has just failed', [null, status500], null, ['reject 2 http-probe']],
     ['fails now', [null], status500, ['last-check', 'reject 2 http-probe']],
     ['still passes', [null], null, ['last-check']],
@@ -243,6 +244,55 @@ describe('permits', () => {
     }
     world.check(null);
     expect(world.take()).toEqual(['ask 1', 'stop', 'start 1', 'release']);
+  });
+
+  test('a rollback by a reload keeps its permit for the minimum uptime', () => {
+    const world = healthy({ paced: true, starts: false, reloads: true });
+    for (const values of [candidate(wanted(1, 'b'), wanted(1)), wanted(1)]) {
+      world.check(null, null);
+      world.take();
+      world.change(values);
+      world.event({ type: 'permitted' });
+    }
+    world.check(null);
+    expect(world.take()).toEqual(['ask 1', 'reload 1']);
+    world.check(null);
+    expect(world.take()).toEqual(['release', 'accept 1']);
+  });
+
+  test('a rejection returns to what ran before, and asks again for the values that it has skipped', () => {
+    const world = healthy({ paced: true });
+    world.change(wanted(2));
+    world.change(candidate(wanted(3), wanted(2)));
+    world.event({ type: 'permitted' });
+    world.gone();
+    world.take();
+    world.exit(1);
+    world.gone();
+    world.check(null, null);
+    expect(world.take()).toEqual(['reject 3 program', 'stop', 'ask 1 at once', 'start 1', 'release', 'accept 1', 'ask 2']);
+  });
+
+  test('a shutdown while last known good values start is no failure', () => {
+    const world = healthy();
+    world.change(candidate(wanted(2), wanted(1)));
+    world.check(null, null);
+    world.change(wanted(1));
+    world.check(status500);
+    world.take();
+    world.event({ type: 'told-to-end' });
+    expect(world.take()).toEqual([]);
+  });
+
+  test('a program that was failing before a candidate tries it without rejecting it, and reports its availability', () => {
+    const world = new World(wanted(1), { checked: true, minUptimeMs: 0, limitsCandidates: true, startupMs: 5000, reported: true });
+    world.check(null, status500, status500, status500);
+    expect(world.take()).toEqual(['accept 1', 'proven 1', 'availability 1 unready', 'availability 1 failing', 'failed http-probe']);
+    world.change(candidate(wanted(2), wanted(1)));
+    world.check(status500, status500, status500, status500);
+    expect(world.take()).toEqual(['stop', 'start 2']);
+    world.check(null);
+    expect(world.take()).toEqual(['availability 2 ready', 'accept 2']);
   });
 
   test('a program that recovers says so, unless it has fallen back', () => {
@@ -365,7 +415,7 @@ test('whatever fails when, one program ends up with the last values, accepted, a
       for (const [type, number] of actions) act(type, number);
       if (world.state.phase === 'ended') return;
       world.want(wanted(9, '9'));
-      for (let turn = 0; turn < 3; turn++) for (const type of ['wait', 'grant', 'gone', 'pass']) act(type, 3);
+      for (let turn = 0; turn < 5; turn++) for (const type of ['wait', 'grant', 'gone', 'pass']) act(type, 3);
       expect(world.state).toMatchObject({ has: wanted(9, '9'), isAccepted: true, permit: null, bad: null });
       // The variables of a candidate never outlast it.
       expect(['0', '1', '2', '3', '9']).toContain(world.state.environment);

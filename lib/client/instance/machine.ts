@@ -7,7 +7,7 @@ import { debounce, settledAtMs } from './debounce.ts';
 import { checked, isDown, loaded, noEvidence } from './evidence.ts';
 import type { Health } from './health.ts';
 import type { Failure } from '../../contract/instances.ts';
-import type { Step, Supervisor, SupervisorEffect, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
+import type { Outage, Step, Supervisor, SupervisorEffect, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
 
 /** @param good the last known good settings */
 export function begin<W extends Wanted>(wanted: W, good: W | null, failure: Failure | null, nowMs: number): Supervisor<W> {
@@ -22,6 +22,9 @@ export function begin<W extends Wanted>(wanted: W, good: W | null, failure: Fail
     latest: wanted,
     good,
     bad: failure === null ? null : { wanted, failure, isInDoubt: false },
+    origin: null,
+    outage: null,
+    hasWorked: false,
     permit: null,
     settling: null,
     killAtMs: null,
@@ -37,9 +40,13 @@ export function step<W extends Wanted>(
   options: SupervisorOptions,
 ): Step<W> {
   if (state.phase === 'ended') return [state, []];
-  return then(react(state, event, nowMs, options), (next) =>
+  const reacted = then(react(state, event, nowMs, options), (next) =>
     next.phase === 'running' && !next.leaving ? advance(next, nowMs, options) : [next, []],
   );
+  const [{ outage, has, leaving, phase }, effects] = reacted;
+  const isNews = outage?.status !== state.outage?.status || JSON.stringify(outage?.failure) !== JSON.stringify(state.outage?.failure);
+  // This comes first, so that the cluster counts the instance before it gets its permit back.
+  return isNews && !leaving && phase !== 'ended' ? [reacted[0], [{ type: 'availability', wanted: has, outage }, ...effects]] : reacted;
 }
 
 /** Time at which the next `time` event is due; null if nothing waits for it. */
@@ -55,7 +62,8 @@ export function dueAtMs<W extends Wanted>(
 }
 
 /** Returns what the program should have: the latest settings, or the last known good ones if those are known to fail. */
-export function wantsOf<W extends Wanted>({ latest, good, bad }: Supervisor<W>, { reloads }: SupervisorOptions): W {
+export function wantsOf<W extends Wanted>({ latest, good, bad, origin }: Supervisor<W>, { reloads }: SupervisorOptions): W {
+  if (origin?.isReturning === true) return origin.ran;
   if (bad === null || good === null || latest.candidate !== undefined || latest.files !== bad.wanted.files) return latest;
   // If a reload has failed, the variables had no part in it.
   return latest.environment === bad.wanted.environment || (reloads && bad.wanted.environment === good.environment) ? good : latest;
@@ -77,15 +85,16 @@ function react<W extends Wanted>(state: Supervisor<W>, event: SupervisorEvent<W>
     case 'permitted':
       return [state.permit?.state === 'asked' ? { ...state, permit: { ...state.permit, state: 'granted' } } : state, []];
     case 'loaded':
-      return [{ ...state, evidence: loaded(state.evidence, nowMs, options) }, options.checked ? [{ type: 'check' }] : []];
+      return onLoaded(state, nowMs, options);
     case 'not-loaded':
-      return fail(state, event.failure, options);
+      // A program that was down before can neither reload nor fetch.
+      return isExcused(state) && ['reload', 'fetch'].includes(event.failure.source) ? [state, []] : fail(state, event.failure, options);
     case 'checked':
       return onChecked(state, event.health, nowMs, options);
     case 'told-to-end':
-      return onToldToEnd(state, options);
+      return onToldToEnd(state, nowMs, options);
     case 'last-check':
-      return leave(state, event.failure);
+      return leave(state, event.failure, nowMs, options);
     case 'ended':
       return state.phase === 'running' ? onEnded(state, event, nowMs, options) : [{ ...state, status: event.status }, []];
     case 'gone':
@@ -104,19 +113,39 @@ function onWanted<W extends Wanted>(
   nowMs: number,
   options: SupervisorOptions,
 ): Supervisor<W> {
-  const { has, evidence, permit } = state;
+  const { has, permit } = state;
   // A permit that lay idle during the splay would hold up other instances.
-  const isUrgent = urgent || isDown(evidence) || (permit !== null && permit.state !== 'used');
+  const isUrgent = urgent || isFailing(state) || (permit !== null && permit.state !== 'used');
   const collected = debounce(state.settling, nowMs, options, random);
   const settling = isUrgent ? { ...collected, splayMs: 0 } : collected;
   return { ...state, latest: wanted, settling: has.files === '' ? null : settling };
 }
 
+function onLoaded<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
+  const next = { ...state, evidence: loaded(state.evidence, nowMs, options) };
+  return options.checked ? [next, [{ type: 'check' }]] : [{ ...next, outage: null }, []];
+}
+
 function onChecked<W extends Wanted>(state: Supervisor<W>, health: Health<Failure>, nowMs: number, options: SupervisorOptions): Step<W> {
   const { verdict, cause, startupEndMs } = health;
-  const next = { ...state, evidence: checked(state.evidence, health, nowMs) };
-  const isPatient = startupEndMs !== null && state.has.candidate !== undefined && !options.limitsCandidates;
+  const outage = cause === null ? null : unready(state, cause);
+  const next = { ...state, evidence: checked(state.evidence, health, nowMs), outage };
+  const isPatient = isExcused(next) || (startupEndMs !== null && state.has.candidate !== undefined && !options.limitsCandidates);
   return verdict === 'failed' && cause !== null && !isPatient ? fail(next, cause, options) : [next, []];
+}
+
+function unready<W extends Wanted>({ outage }: Supervisor<W>, failure: Failure | undefined): Outage {
+  return { status: outage?.status ?? 'unready', failure: failure ?? outage?.failure };
+}
+
+/** Whether a switch would take nothing down. */
+function isFailing<W extends Wanted>({ evidence, outage }: Supervisor<W>): boolean {
+  return isDown(evidence) || outage?.status === 'failing';
+}
+
+/** Whether the program has been failing since before its candidate. That may be the fix, but is not the cause. */
+function isExcused<W extends Wanted>({ has, outage }: Supervisor<W>): boolean {
+  return has.candidate !== undefined && outage?.status === 'failing';
 }
 
 function onTime<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Supervisor<W> {
@@ -130,19 +159,30 @@ function onTime<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: 
 
 /** Draws the consequences of the state, whichever event has led to it. */
 function advance<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
-  return then(then(then(adopt(state, options), recover), confirm), (next) => {
-    const wants = wantsOf(next, options);
-    const { permit, settling, has, evidence } = next;
-    if (settling !== null || !differs(next, wants, options)) return [next, []];
-    const isPermitted = permit?.wanted === wants;
-    if (has.files !== '' && !isDown(evidence) && !(isPermitted && permit.state !== 'asked'))
-      return isPermitted ? [next, []] : [{ ...next, permit: { wanted: wants, state: 'asked' } }, [ask(next, wants, false)]];
-    return then(has.files === '' ? [next, []] : claim(next, options), (claimed) =>
-      needsStart(claimed, wants, options)
-        ? [{ ...claimed, phase: 'stopping', killAtMs: nowMs + options.graceMs }, [{ type: 'stop' }]]
-        : load(claimed, false, nowMs, options),
-    );
-  });
+  return then(
+    then(then(adopt(state, options), recover), (next) => confirm(next, options)),
+    (next) => {
+      const wants = wantsOf(next, options);
+      const { permit, settling, has } = next;
+      if (settling !== null || !differs(next, wants, options)) return [next, []];
+      const isPermitted = permit?.wanted === wants;
+      if (has.files !== '' && !isFailing(next) && !(isPermitted && permit.state !== 'asked'))
+        return isPermitted ? [next, []] : [{ ...next, permit: { wanted: wants, state: 'asked' } }, [ask(next, wants, false)]];
+      return then(has.files === '' ? [next, []] : claim(next, options), (claimed) =>
+        needsStart(claimed, wants, options)
+          ? [
+              {
+                ...claimed,
+                phase: 'stopping',
+                killAtMs: nowMs + options.graceMs,
+                outage: options.checked ? unready(claimed, undefined) : claimed.outage,
+              },
+              [{ type: 'stop' }],
+            ]
+          : load(claimed, false, nowMs, options),
+      );
+    },
+  );
 }
 
 /** If the program would get what it has, it is up to date without a switch. */
@@ -158,6 +198,7 @@ function adopt<W extends Wanted>(state: Supervisor<W>, options: SupervisorOption
     permit: isWithdrawn ? null : permit,
     isAccepted: state.isAccepted && has === wants,
     isEnvironmentOnTrial: state.isEnvironmentOnTrial && wants.candidate !== undefined,
+    origin: originAfter(state, wants, options),
   };
   const adopted: Step<W> = [next, isWithdrawn ? [{ type: 'cancel' }] : []];
   const { failed } = evidence;
@@ -174,22 +215,34 @@ function recover<W extends Wanted>(state: Supervisor<W>): Step<W> {
 }
 
 /** Accepts values that have proven to work, and returns the permit. */
-function confirm<W extends Wanted>(state: Supervisor<W>): Step<W> {
+function confirm<W extends Wanted>(state: Supervisor<W>, { starts, reloads }: SupervisorOptions): Step<W> {
   const { evidence, has, good, bad, permit } = state;
   if (evidence.failing !== null || evidence.failed !== null || has.files === '') return [state, []];
-  // Values that have worked before need no minimum uptime.
-  const isBack = evidence.hasPassed && good !== null && same(running(state), good);
+  // Values that have worked before need no minimum uptime. After a reload, however, the check may still have reached the old process.
+  const isBack = starts && !reloads && evidence.hasPassed && good !== null && same(running(state), good);
   const released: Step<W> =
     permit?.state === 'used' && (evidence.isProven || isBack) ? [{ ...state, permit: null }, [{ type: 'release' }]] : [state, []];
   if (!evidence.isProven || state.isAccepted) return released;
   return then(released, (next) => {
-    const accepted = { ...next, isAccepted: true };
+    const accepted = { ...next, isAccepted: true, hasWorked: true };
     const fallback = fallbackCause(state);
-    const effects = [{ type: 'accept', wanted: has, fallback }] as const;
+    const isFirst = !state.hasWorked && has.candidate === undefined;
+    const effects = [{ type: 'accept', wanted: has, fallback } as const, ...(isFirst ? [{ type: 'proven', wanted: has } as const] : [])];
     if (has.candidate !== undefined) return [accepted, effects];
-    if (bad !== null && has === good) return [bad.isInDoubt ? { ...accepted, bad: null } : accepted, effects];
-    return [{ ...accepted, good: running(state), bad: null }, effects];
+    const settled = { ...accepted, origin: null };
+    if (bad !== null && has === good) return [bad.isInDoubt ? { ...settled, bad: null } : settled, effects];
+    return [{ ...settled, good: running(state), bad: null }, effects];
   });
+}
+
+/** The value of `origin` once the program has `next`. */
+function originAfter<W extends Wanted>(state: Supervisor<W>, next: W, options: SupervisorOptions): Supervisor<W>['origin'] {
+  const { has, origin } = state;
+  if (next.candidate === undefined) return origin?.isReturning === true ? origin : null;
+  if (has.candidate !== undefined || has.files === '' || isFailing(state) || !state.isAccepted) return origin;
+  return differs(state, wantsOf({ ...state, latest: next.candidate.published }, options), options)
+    ? { ran: has, isReturning: false }
+    : null;
 }
 
 /** Counts as switching from now on. A program that does not serve asks for the permit only to be counted. */
@@ -210,7 +263,14 @@ function load<W extends Wanted>(state: Supervisor<W>, starts: boolean, nowMs: nu
   const next = { ...state, phase: 'running', has: wanted, evidence: noEvidence(nowMs), isAccepted: false, settling: null } as const;
   const environment = starts ? wanted.environment : (state.environment ?? wanted.environment);
   const isEnvironmentOnTrial = starts ? wanted.candidate !== undefined : state.isEnvironmentOnTrial;
-  const loading = { ...next, environment, isEnvironmentOnTrial, isBlamed: false, killAtMs: null };
+  const loading = {
+    ...next,
+    environment,
+    isEnvironmentOnTrial,
+    isBlamed: false,
+    killAtMs: null,
+    origin: originAfter(state, wanted, options),
+  };
   return [loading, [{ type: starts ? 'start' : 'reload', wanted, isNew: isNew(loading), fallback: fallbackCause(loading) }]];
 }
 
@@ -218,10 +278,17 @@ function load<W extends Wanted>(state: Supervisor<W>, starts: boolean, nowMs: nu
 function fail<W extends Wanted>(before: Supervisor<W>, failure: Failure, options: SupervisorOptions): Step<W> {
   const { has, latest, good, bad, evidence } = before;
   if (evidence.failed !== null) return [before, []];
-  const state = { ...before, evidence: { ...evidence, failed: failure } };
+  const state = { ...before, evidence: { ...evidence, failed: failure }, origin: null, outage: { status: 'failing', failure } as Outage };
   if (has.candidate !== undefined) {
+    const origin = before.origin === null ? null : { ...before.origin, isReturning: true };
     const isSameRollout = latest.candidate?.ids.some((id) => has.candidate?.ids.includes(id)) === true;
-    const rejected = { ...state, latest: (isSameRollout ? latest.candidate?.published : undefined) ?? latest, settling: null };
+    const rejected = {
+      ...state,
+      origin,
+      outage: unready(before, failure),
+      latest: (isSameRollout ? latest.candidate?.published : undefined) ?? latest,
+      settling: null,
+    };
     return [rejected, [{ type: 'reject', wanted: has, failure }]];
   }
   // If the last known good values fail too, the published ones may not be to blame. They are retried once the program has recovered.
@@ -234,19 +301,30 @@ function fail<W extends Wanted>(before: Supervisor<W>, failure: Failure, options
 }
 
 /** A supervisor's SIGTERM may be its reaction to a failure. If the values are on trial, the health check decides. */
-function onToldToEnd<W extends Wanted>(before: Supervisor<W>, options: SupervisorOptions): Step<W> {
+function onToldToEnd<W extends Wanted>(before: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
   const state = { ...before, leaving: true };
   const { phase, has, evidence, permit } = state;
   const isOnTrial = has.candidate !== undefined || isNew(state) || permit?.state === 'used';
   if (before.leaving || phase !== 'running' || !isOnTrial || evidence.uptimeAtMs === null || !options.checked)
-    return leave(state, evidence.failed);
-  return evidence.failing === null ? [state, [{ type: 'last-check' }]] : leave(state, evidence.failing);
+    return leave(state, evidence.failed, nowMs, options);
+  return evidence.failing === null ? [state, [{ type: 'last-check' }]] : leave(state, evidence.failing, nowMs, options);
 }
 
-function leave<W extends Wanted>(state: Supervisor<W>, failure: Failure | null): Step<W> {
-  const { has, evidence } = state;
+function leave<W extends Wanted>(state: Supervisor<W>, failure: Failure | null, nowMs: number, options: SupervisorOptions): Step<W> {
+  const { has, good, evidence } = state;
   const left = { type: 'leave', failure } as const;
   if (failure === null || evidence.failed !== null) return [state, [left]];
+  // A deployment stops a starting program just as a liveness probe stops a broken one.
+  const isStarting = !evidence.hasPassed && nowMs < evidence.sinceMs + options.startupMs;
+  if (has.candidate !== undefined && (isStarting || isExcused(state)))
+    return [
+      state,
+      [
+        { type: 'abandon', wanted: has, failure },
+        { type: 'leave', failure: null },
+      ],
+    ];
+  if (isStarting && good !== null && !isNew(state)) return [state, [{ type: 'leave', failure: null }]];
   const verdict: SupervisorEffect<W> =
     has.candidate === undefined
       ? { type: 'failed', values: has, failure, isNew: isNew(state), fallsBack: false }

@@ -35,6 +35,11 @@ export interface Candidate<W> {
   readonly needsStart: boolean;
 }
 
+export interface Outage {
+  readonly status: 'unready' | 'failing';
+  readonly failure?: Failure | undefined;
+}
+
 export interface Supervisor<W extends Wanted> {
   readonly phase: 'running' | 'stopping' | 'ended';
   /** Settings that the program has now. */
@@ -53,6 +58,15 @@ export interface Supervisor<W extends Wanted> {
   readonly good: W | null;
   /** Published settings that have failed, and for which `good` stands in. */
   readonly bad: { readonly wanted: Wanted; readonly failure: Failure; readonly isInDoubt: boolean } | null;
+  /**
+   * What the program ran before a candidate, if it has thereby skipped published values. Those may be held back, so a rejection returns it
+   * here, and it then asks for their permit.
+   */
+  readonly origin: { readonly ran: W; readonly isReturning: boolean } | null;
+  /** Why the program does not serve. Only evidence changes this, so `failing` lasts through a switch until the new values work. */
+  readonly outage: Outage | null;
+  /** Whether any values have worked in this process. */
+  readonly hasWorked: boolean;
   /** The restart permit, and the settings that it is for. */
   readonly permit: { readonly wanted: W; readonly state: 'asked' | 'granted' | 'used' } | null;
   readonly settling: Debounce | null;
@@ -94,6 +108,12 @@ export type SupervisorEffect<W extends Wanted> =
   | { readonly type: 'cancel' }
   /** The program works with the values of the latest `failed` after all. */
   | { readonly type: 'recovered' }
+  /** Tell the cluster that the program does not serve, or with null that it does again. */
+  | { readonly type: 'availability'; readonly wanted: W; readonly outage: Outage | null }
+  /** The values of the first start have worked. No permit has told the cluster so. */
+  | { readonly type: 'proven'; readonly wanted: W }
+  /** Give up a candidate at a shutdown without a verdict, because the failure may have another cause. */
+  | { readonly type: 'abandon'; readonly wanted: W; readonly failure: Failure }
   /** Write the files, and then start or reload the program. `isNew` values are published, and differ from the last known good ones. */
   | { readonly type: 'start' | 'reload'; readonly wanted: W; readonly isNew: boolean; readonly fallback: Failure | null }
   /** Run the health check until the next `stop`, `reload` or `leave`. */

@@ -27,6 +27,8 @@ export const status500: Failure = { source: 'http-probe', status: 500 };
 export interface Setup extends Partial<SupervisorOptions> {
   /** Whether permits are logged, and granted only by the test. */
   readonly paced?: boolean;
+  /** Whether the reports of its availability are logged. */
+  readonly reported?: boolean;
   readonly good?: Wanted;
   /** Why the first values failed in an earlier process. */
   readonly failure?: Failure;
@@ -59,10 +61,19 @@ export class World {
     for (const effect of effects) {
       if (effect.type === 'start') this.running++;
       if (effect.type === 'check') this.#health = beginHealth(this.now, startupMs);
-      if (['check', 'leave', ...(paced ? [] : ['ask', 'release', 'cancel', 'recovered'])].includes(effect.type)) continue;
+      if (
+        [
+          'check',
+          'leave',
+          ...(this.#options.reported === true ? [] : ['availability', 'proven']),
+          ...(paced ? [] : ['ask', 'release', 'cancel', 'recovered']),
+        ].includes(effect.type)
+      )
+        continue;
       const values = 'wanted' in effect ? effect.wanted : 'to' in effect ? effect.to : null;
       const details = [
         values === null ? null : `${values.environment}${values.files}`.trim(),
+        'outage' in effect ? (effect.outage?.status ?? 'ready') : null,
         'status' in effect ? effect.status : null,
         'failure' in effect ? effect.failure?.source : null,
         'failing' in effect && effect.failing ? 'at once' : null,

@@ -1,4 +1,5 @@
 /** A node with one namespace behind an in-memory `fetch`, for tests of views with fake timers. It records what a client tells it. */
+import { AVAILABILITIES } from '../../contract/restarts.ts';
 import type { PermitState } from '../../contract/restarts.ts';
 import type { ReportReaderRequest } from '../../contract/schemas/readers.ts';
 import type { PermitRequest } from '../../contract/schemas/restarts.ts';
@@ -10,6 +11,7 @@ import { eventText, problem } from './scripted-server.ts';
 export class MemoryNode {
   readonly watches: FetchInit['headers'][] = [];
   readonly reports: ReportReaderRequest[] = [];
+  readonly availabilities: PermitRequest[] = [];
   readonly permits: PermitRequest[] = [];
   /** Whether it lacks permits and refuses the newer fields of reports, as an earlier release does. */
   isReleased = false;
@@ -91,6 +93,10 @@ export class MemoryNode {
 
   async #permit(request: PermitRequest, signal: AbortSignal): Promise<FetchAnswer> {
     if (this.isReleased) return this.#respond(404, problem('not-found').body);
+    if (AVAILABILITIES.some((one) => one === request.status)) {
+      this.availabilities.push(request);
+      return this.#respond(200, { state: 'none' });
+    }
     this.permits.push(request);
     // A real node keeps these requests open.
     if (request.status === 'waiting' || request.status === 'held') await new Promise((resolve) => void setTimeout(resolve, 1000));

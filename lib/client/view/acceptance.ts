@@ -135,9 +135,9 @@ export class Acceptance {
     if (begins && this.#isDown) this.#applier?.offer();
   }
 
-  decline(snapshot: Snapshot, why: RejectionReason | 'unaffected', failure?: Failure): void {
+  decline(snapshot: Snapshot, why: RejectionReason | 'unaffected' | 'left', failure?: Failure): void {
     if (snapshot.rollout === undefined) return;
-    if (why !== 'unaffected' && this.#isGiven(snapshot)) {
+    if (why !== 'unaffected' && why !== 'left' && this.#isGiven(snapshot)) {
       this.#stopChecks();
       this.#checkFailure ??= failure ?? { source: 'program' };
       this.#pacing.fail(snapshot, this.#checkFailure);

@@ -102,7 +102,7 @@ export class Candidate {
     const trial = this.#current?.trial;
     if (trial?.id !== id) return;
     const changes = this.#drop();
-    if (why === 'unaffected' || why === 'left') this.#finish(trial, { status: why });
+    if (why === 'unaffected' || why === 'left') this.#finish(trial, { status: why, failure: why === 'left' ? failure : undefined });
     else {
       this.#finish(trial, { status: 'rejected', reason: why, failure });
       this.#parts.onReject(why);

@@ -1,5 +1,5 @@
 /** What a view tells the cluster about itself as an instance of rollouts. */
-import { SERVICE_HEADER, TRAITS_HEADER, type Trait } from '../../contract/instances.ts';
+import { PROCESS_HEADER, SERVICE_HEADER, TRAITS_HEADER, type Trait } from '../../contract/instances.ts';
 import { INSTANCE_HEADER } from '../../contract/rollouts.ts';
 import type { Exchange } from '../exchange.ts';
 
@@ -10,6 +10,8 @@ export interface IdentityOptions {
   readonly canary?: boolean | undefined;
   /** Whether the program checks its health itself, in place of `healthy`, and passes the results to `view.setFailing`. */
   readonly checked?: boolean | undefined;
+  /** The `id` of the `client.permits()` with which the program paces itself. */
+  readonly processId?: string | undefined;
 }
 
 /** The latest id of each client, and the namespaces for which it has been used. */
@@ -28,13 +30,14 @@ export function instanceId({ subscriptions, environment }: Exchange, namespace: 
 }
 
 /** The header of the traits is never left out, because it tells this client from those of earlier releases. */
-export function instanceHeaders(id: string, { service, canary, checked }: IdentityOptions): Readonly<Record<string, string>> {
+export function instanceHeaders(id: string, { service, canary, checked, processId }: IdentityOptions): Readonly<Record<string, string>> {
   const traits: Trait[] = [];
   if (canary === true) traits.push('canary');
   if (checked === true) traits.push('health-check');
   return {
     [INSTANCE_HEADER]: id,
     [TRAITS_HEADER]: traits.join(',') || 'none',
+    ...(processId === undefined ? {} : { [PROCESS_HEADER]: processId }),
     ...(service === undefined ? {} : { [SERVICE_HEADER]: service }),
   };
 }

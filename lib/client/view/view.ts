@@ -201,7 +201,7 @@ export class View {
   }
 
   /** Rejects the candidate in a snapshot, or reports that the program does not use it. The view returns to the published entries. */
-  decline(snapshot: Snapshot, why: RejectionReason | 'unaffected', failure?: Failure): void {
+  decline(snapshot: Snapshot, why: RejectionReason | 'unaffected' | 'left', failure?: Failure): void {
     this.#acceptance.decline(snapshot, why, failure);
   }
 

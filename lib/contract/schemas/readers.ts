@@ -75,13 +75,13 @@ export const ReportReaderRequest = z
       .optional()
       .meta({ description: 'What the instance has done with the candidate' }),
     reason: z.enum(REJECTION_REASONS).optional(),
-    failure: InstanceFailure.optional().meta({ description: 'With `applying`, the failing check; with `rejected`, the cause' }),
+    failure: InstanceFailure.optional().meta({ description: 'With `applying` or `left`, the failing check; with `rejected`, the cause' }),
   })
   .refine(({ rollout, status }) => (rollout === undefined) === (status === undefined), 'rollout and status are sent together')
   .refine(({ status, reason }) => reason === undefined || status === 'rejected', 'only a rejection has a reason')
   .refine(
-    ({ status, failure }) => failure === undefined || status === 'applying' || status === 'rejected',
-    'only applying and rejected have a failure',
+    ({ status, failure }) => failure === undefined || status === 'applying' || status === 'rejected' || status === 'left',
+    'only applying, rejected and left have a failure',
   )
   .meta({ id: 'ReportReaderRequest' });
 export type ReportReaderRequest = z.infer<typeof ReportReaderRequest>;

@@ -1,7 +1,9 @@
 /** Schemas of restart permits and holds. */
 import * as z from 'zod';
 import {
+  AVAILABILITIES,
   CONDITIONS,
+  DIGEST,
   HOLD_CAUSES,
   HOLD_KINDS,
   PERMIT_STATES,
@@ -10,7 +12,7 @@ import {
   SWITCH_STATUSES,
 } from '../restarts.ts';
 import { KeyName, NamespaceName, Time } from './common.ts';
-import { InstanceFailure, RolloutId } from './rollouts.ts';
+import { InstanceFailure, RolloutId, UnavailableInstance } from './rollouts.ts';
 
 const NamespaceSwitch = z.strictObject({
   namespace: NamespaceName,
@@ -27,10 +29,10 @@ export type NamespaceSwitch = z.infer<typeof NamespaceSwitch>;
 export const PermitRequest = z
   .strictObject({
     sequence: z.int().min(0).meta({ description: 'Rises with every request of the instance' }),
-    status: z.enum(SWITCH_STATUSES),
+    status: z.enum([...SWITCH_STATUSES, ...AVAILABILITIES]),
     values: z
       .string()
-      .regex(/^[\w-]{1,64}$/, 'values is a digest of 1 to 64 letters, digits, "-" and "_"')
+      .regex(DIGEST, 'values is a digest of 1 to 64 letters, digits, "-" and "_"')
       .meta({ description: 'Digest of the keys and revisions that the instance will use' }),
     namespaces: z
       .array(NamespaceSwitch)
@@ -39,7 +41,10 @@ export const PermitRequest = z
       .refine((all) => new Set(all.map(({ namespace }) => namespace)).size === all.length, 'name each namespace once'),
     failure: InstanceFailure.optional(),
   })
-  .refine(({ status, failure }) => failure === undefined || status === 'failed', 'only the status failed has a failure')
+  .refine(
+    ({ status, failure }) => failure === undefined || ['failed', 'unready', 'failing', 'stopped'].includes(status),
+    'only the statuses failed, unready, failing and stopped have a failure',
+  )
   .meta({ id: 'PermitRequest' });
 export type PermitRequest = z.infer<typeof PermitRequest>;
 
@@ -90,6 +95,10 @@ export const Restarts = z
     counts: z.record(z.enum(CONDITIONS), z.int()).meta({ description: 'Instances, once per namespace' }),
     returning: z.int().meta({ description: 'Those of them that wait or are held back in a rollback, and still run its candidate' }),
     instances: z.array(InstanceCondition).meta({ description: 'Those on last known good values first, at most 1000' }),
+    unavailable: z
+      .array(UnavailableInstance)
+      .optional()
+      .meta({ description: 'Instances that count against `maxUnavailable`, failing ones first, at most 1000' }),
     missing: z.array(z.string()).meta({ description: 'Nodes that did not respond: their instances are not counted' }),
     sources: z
       .array(SourceRestarts)

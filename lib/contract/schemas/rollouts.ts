@@ -1,5 +1,6 @@
 /** Schemas of staged rollouts. */
 import * as z from 'zod';
+import { UNAVAILABLE_STATES } from '../restarts.ts';
 import { FAILURE_SOURCES, SIGNAL_NAME } from '../instances.ts';
 import { textFault } from '../names.ts';
 import {
@@ -161,10 +162,26 @@ const ServicePreview = z
     name: z.string(),
     instances: z.int(),
     withoutHealthCheck: z.int().meta({ description: 'Instances that declare no health check' }),
-    disconnected: z.int().meta({ description: 'Instances that have disconnected within 5 minutes, and are not back' }),
+    disconnected: z
+      .int()
+      .meta({ description: 'Instances that have disconnected within 5 minutes without a clean shutdown, and are not back' }),
   })
   .meta({ id: 'ServicePreview' });
 export type ServicePreview = z.infer<typeof ServicePreview>;
+
+export const UnavailableInstance = z
+  .object({
+    namespace: NamespaceName,
+    service: z.string(),
+    name: z.string(),
+    state: z
+      .enum(UNAVAILABLE_STATES)
+      .meta({ description: '`switching`: it has a permit. `unready`: it starts, or has just failed a check' }),
+    forMs: z.int().meta({ description: 'Time for which it has been unavailable, as far as the leader knows' }),
+    failure: InstanceFailure.optional(),
+  })
+  .meta({ id: 'UnavailableInstance' });
+export type UnavailableInstance = z.infer<typeof UnavailableInstance>;
 
 const RolloutCoverage = z
   .object({
@@ -172,6 +189,8 @@ const RolloutCoverage = z
     serviceCount: z.int(),
     withoutHealthCheck: z.int().meta({ description: 'Of all services' }),
     disconnected: z.int().meta({ description: 'Of all services. They are not covered, and no part of `otherReaders`' }),
+    down: z.array(UnavailableInstance).optional().meta({ description: 'Up to 100 instances that are unready or failing' }),
+    held: z.int().optional().meta({ description: 'Instances that a hold keeps on earlier values' }),
     consulReaders: z.int().meta({ description: 'The part of `otherReaders` that uses the Consul protocol' }),
     missing: z.array(z.string()).meta({ description: 'Nodes that did not respond: their readers are not counted' }),
   })

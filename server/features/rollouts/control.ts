@@ -197,7 +197,8 @@ export async function reportRollout(services: RolloutServices, call: WriteCall, 
     instances.report(namespace, id, instance, status, failure);
     return;
   }
-  const verdict = status === 'left' ? await verdictOnLeaving(services, call, report, row) : { status, reason, failure };
+  const verdict =
+    status === 'left' && failure === undefined ? await verdictOnLeaving(services, call, report, row) : { status, reason, failure };
   const storable = hasServices(rollout.head.plan) ? verdict : { status: verdict.status, reason: verdict.reason };
   const step = { kind: 'rollout-report', id, instance, ...storable } as const;
   await submit(services, call, stepBody({ namespace, number: rollout.number }, rollout.iteration, step), 'read');

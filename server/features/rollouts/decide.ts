@@ -3,7 +3,7 @@ import { type Failure, failureText } from '../../../lib/contract/instances.ts';
 import { HEALTH_FAILURES_MAX, type RolloutCause, SILENT_MS, planMs } from '../../../lib/contract/rollouts.ts';
 import { type Decision, type Observation, type Timers, type Tracked, firstOf, stop } from './observation.ts';
 import { deserted, progress, shareOf } from './progress.ts';
-import { type Service, hasServices, tally } from './tally.ts';
+import { type Service, excusedOf, hasServices, tally } from './tally.ts';
 
 const LIFETIME_MS = 7 * 86_400_000;
 /** A longer gap between two observations is an outage, after which all timers start over. */
@@ -12,33 +12,43 @@ const GAP_MS = 10_000;
 const RECONNECT_MS = 10_000;
 
 export function decide(before: Timers | null, seen: Observation): readonly [Timers, Decision | null] {
-  const services = tally(seen);
-  const timers = observe(before?.id === seen.head.id && seen.nowMs - before.observedMs <= GAP_MS ? before : null, services, seen);
+  const last = before?.id === seen.head.id && seen.nowMs - before.observedMs <= GAP_MS ? before : null;
+  const excused = excusedOf(seen, before?.id === seen.head.id ? before.excused : undefined);
+  const services = tally(seen, excused);
+  const timers = observe(last, services, excused, seen);
   const failed = ofRollout(seen) ?? ofInstances(services, timers, seen);
   return [timers, failed ?? (seen.head.state === 'running' ? progress(services, timers, seen) : null)];
 }
 
-function track(before: Timers | null, { instances, reports, nowMs }: Observation): Pick<Timers, 'active' | 'silent'> {
+function track(
+  before: Timers | null,
+  services: readonly Service[],
+  { head, reports, nowMs }: Observation,
+): Pick<Timers, 'active' | 'silent' | 'progress'> {
+  const queued = new Set(services.flatMap((service) => service.queued.map(({ instance }) => instance)));
+  let hasProgressed = before?.progress.sequence !== head.sequence;
   const active = new Map<string, Tracked>();
   const silent = new Set<string>();
-  for (const { instance, status } of instances.values()) {
-    if (status !== null) continue;
+  for (const { instance } of services.flatMap((service) => service.active)) {
     const { sinceMs = nowMs, report: old, hasAccepted: had = false } = before?.active.get(instance) ?? {};
     const latest = reports.get(instance);
     const report = old === undefined || (latest !== undefined && latest.atMs >= old.atMs) ? latest : old;
     const heardMs = Math.max(sinceMs, report?.atMs ?? sinceMs);
     const accepts = report?.status === 'accepted';
     const hasAccepted = accepts || (had && report?.failure !== undefined);
-    active.set(instance, { instance, sinceMs: accepts ? heardMs : sinceMs, report, hasAccepted });
+    // The time to accept begins with the permit.
+    active.set(instance, { instance, sinceMs: accepts || queued.has(instance) ? heardMs : sinceMs, report, hasAccepted });
+    hasProgressed ||= !accepts && !queued.has(instance) && nowMs - heardMs < SILENT_MS;
     if (nowMs - heardMs >= SILENT_MS) silent.add(instance);
   }
-  return { active, silent };
+  return { active, silent, progress: hasProgressed || before === null ? { sequence: head.sequence, atMs: nowMs } : before.progress };
 }
 
-function observe(before: Timers | null, services: readonly Service[], seen: Observation): Timers {
+function observe(before: Timers | null, services: readonly Service[], excused: Timers['excused'], seen: Observation): Timers {
   const { head, nowMs } = seen;
   const { id, stageSequence } = head;
-  const { active, silent } = track(before, seen);
+  const tracked = track(before, services, seen);
+  const { active, silent } = tracked;
   const all = [...active.values()];
   const stage = before?.stageSequence === stageSequence ? before : null;
   const bakes =
@@ -59,7 +69,7 @@ function observe(before: Timers | null, services: readonly Service[], seen: Obse
   );
   const desertedMs = deserted(services).length === 0 ? null : (stage?.desertedMs ?? nowMs);
   const bakeEndMs = bakes ? dueMs : null;
-  return { id, stageSequence, observedMs: nowMs, active, silent, dueMs, bakeEndMs, missing, countableMs, quotas, desertedMs };
+  return { id, stageSequence, observedMs: nowMs, ...tracked, excused, dueMs, bakeEndMs, missing, countableMs, quotas, desertedMs };
 }
 
 function ofRollout({ head, history, healthFailures, wallMs }: Observation): Decision | null {
@@ -80,7 +90,8 @@ function ofInstances(services: readonly Service[], { active, silent }: Timers, {
     return hasServices(plan) ? { ...decision, failure } : decision;
   };
   const isFailing = (id: string): boolean => failureOf(id) !== undefined;
-  const left = services.flatMap((service) => service.left.map(({ instance }) => instance));
+  // An instance that has left with a failure has said that this is no verdict.
+  const left = services.flatMap((service) => service.left.flatMap(({ instance, failure }) => (failure === undefined ? instance : [])));
   const unheard = services.flatMap((service) => {
     const ids = service.active.map(({ instance }) => instance).filter((id) => silent.has(id));
     return ids.length * 100 > service.active.length * plan.maxSilent ? ids : [];

@@ -7,7 +7,8 @@ import type { Engine, RelayAnswer } from '../../engine/types.ts';
 import type { Call } from '../../services/call.ts';
 import { ServiceError } from '../../services/errors.ts';
 import type { Readers } from '../../services/streams/readers.ts';
-import type { Connected, Observation, Report, Timers } from './observation.ts';
+import { withConditions } from './conditions.ts';
+import type { Condition, Connected, Observation, Report, Timers } from './observation.ts';
 
 /** Method of the relayed request for a census. It is no HTTP method, so only nodes can send it. */
 export const CENSUS_METHOD = 'INSTANCES';
@@ -34,6 +35,10 @@ interface NodeCensus {
   readonly otherReaders: number;
   readonly others?: readonly OtherReader[];
   readonly disconnected?: readonly Connected[];
+  /** Processes that have shut down cleanly. */
+  readonly stopped?: readonly string[];
+  /** Only the coordinator of permits knows these. */
+  readonly conditions?: readonly Condition[];
   readonly layering?: ReturnType<Readers['layering']>;
   /** Only the driver knows this. */
   readonly progress: { readonly stageSequence: number; readonly bakeRemainingMs: number | null; readonly silent: readonly string[] } | null;
@@ -45,14 +50,15 @@ export interface Census extends Pick<Observation, 'connected' | 'reports' | 'mis
   readonly inheriting: ReadonlyMap<string, number>;
   /** Names of the readers that do not resolve inherited values. */
   readonly ownOnly: readonly string[];
-  /** Instances whose streams have ended lately, unless one of their name is connected. */
+  /** Instances whose streams have ended lately, unless they have shut down cleanly, or one of their name is connected. */
   readonly disconnected: readonly Connected[];
 }
 
-/** The values of the headers `X-Confman-Service` and `X-Confman-Traits`. */
+/** The values of the headers `X-Confman-Service`, `X-Confman-Traits` and `X-Confman-Process`. */
 interface Declared {
   readonly service?: string | undefined;
   readonly traits?: string | undefined;
+  readonly process?: string | undefined;
 }
 
 /** Binds the id that an instance has chosen to its caller, so that nobody else can report for it. */
@@ -60,20 +66,22 @@ export function instanceOf(
   { keyId, name: caller }: Principal,
   id: string | undefined,
   name: string,
-  { service, traits }: Declared = {},
+  { service, traits, process }: Declared = {},
 ): Connected {
   if (id === undefined || !/^[\w-]{8,64}$/.test(id))
     throw new ServiceError('invalid-parameter', 'X-Confman-Instance must be a random id of 8 to 64 letters, digits, "-" and "_"');
   if (service !== undefined && !SERVICE_NAME.test(service))
     throw new ServiceError('invalid-parameter', 'X-Confman-Service must be 1 to 128 letters, digits and characters of "_.:@/+-"');
   const has = (trait: Trait): boolean => (traits ?? '').split(',').some((one) => one.trim() === trait);
+  const bound = (own: string): string => hash('sha256', `${keyId}\n${own}`, 'base64url').slice(0, 22);
   return {
-    instance: hash('sha256', `${keyId}\n${id}`, 'base64url').slice(0, 22),
+    instance: bound(id),
     name,
     caller,
     callerId: keyId,
     service: service ?? UNNAMED_SERVICE,
     ...((service ?? traits) === undefined ? {} : { checked: has('health-check') }),
+    ...(process === undefined ? {} : { process: bound(process) }),
     ...(has('canary') ? { canary: true } : {}),
   };
 }
@@ -98,18 +106,34 @@ function uncovered(
   if (names.size > 0) for (const { name } of [...connected, ...disconnected]) names.delete(name);
   const consulReaders = others.reduce((sum, [, consul]) => sum + consul, 0);
   const unnamed = parts.reduce((sum, part) => sum + (part.others === undefined ? part.otherReaders : 0), 0);
-  return { otherReaders: names.size + consulReaders + unnamed, consulReaders, disconnected };
+  const stopped = new Set<string | undefined>(parts.flatMap((part) => part.stopped ?? []));
+  return {
+    otherReaders: names.size + consulReaders + unnamed,
+    consulReaders,
+    disconnected: disconnected.filter(({ process }) => !stopped.has(process)),
+  };
+}
+
+/** @param rows the oldest first */
+function forget<T extends { readonly atMs: number }>(rows: Set<T>, oldestMs: number): void {
+  for (const one of rows) {
+    if (one.atMs > oldestMs && rows.size <= DISCONNECTED_MAX) break;
+    rows.delete(one);
+  }
 }
 
 export class Instances {
   /** The driver's timers by namespace; empty on other nodes. */
   readonly timers = new Map<string, Timers>();
+  /** What the coordinator of permits knows about the instances of a namespace and its consumers; nothing on other nodes. */
+  conditionsOf: (namespace: string) => readonly Condition[] = () => [];
   readonly #engine: Engine;
   readonly #readers: Readers;
   readonly #tickMs: () => number;
   readonly #streams = new Map<string, Set<Connected>>();
   /** The oldest first. */
   readonly #disconnected = new Set<{ readonly namespace: string; readonly instance: Connected; readonly atMs: number }>();
+  readonly #stopped = new Set<{ readonly namespace: string; readonly process: string; readonly atMs: number }>();
   /** By namespace, the one with the oldest last report first. */
   readonly #reports = new Map<string, { readonly id: string; readonly atMs: number; readonly byInstance: Map<string, Report> }>();
 
@@ -131,12 +155,16 @@ export class Instances {
     };
   }
 
+  /** Notes a clean shutdown. The streams of the process may be on another node. */
+  stopped(namespaces: readonly string[], process: string): void {
+    for (const namespace of namespaces) this.#stopped.add({ namespace, process, atMs: this.#tickMs() });
+    this.#forget();
+  }
+
   #forget(): void {
-    const oldestMs = this.#tickMs() - DISCONNECTED_MS;
-    for (const one of this.#disconnected) {
-      if (one.atMs > oldestMs && this.#disconnected.size <= DISCONNECTED_MAX) break;
-      this.#disconnected.delete(one);
-    }
+    // A process reports its shutdown before its streams end, so that is remembered for longer.
+    forget(this.#disconnected, this.#tickMs() - DISCONNECTED_MS);
+    forget(this.#stopped, this.#tickMs() - 2 * DISCONNECTED_MS);
   }
 
   /** The last report that this node has taken from an instance. */
@@ -181,7 +209,12 @@ export class Instances {
         .map(ask),
     );
     const oldestFirst = parts.flatMap(({ reports }) => reports).toSorted((a, b) => b[2] - a[2]);
-    const connected = [...new Map(parts.flatMap((part) => part.connected).map((one) => [one.instance, one])).values()];
+    const streams = [...new Map(parts.flatMap((part) => part.connected).map((one) => [one.instance, one])).values()];
+    const connected = withConditions(
+      streams,
+      parts.flatMap(({ conditions = [] }) => conditions),
+      question.namespace,
+    );
     return {
       connected,
       // Ages count from the question, so a report never seems newer than it is.
@@ -217,6 +250,7 @@ export class Instances {
       return { connected: [], reports: report === undefined ? [] : [told(instance, report)], otherReaders: 0, progress: null };
     }
     const connected = [...(this.#streams.get(namespace) ?? [])];
+    const conditions = this.conditionsOf(namespace);
     if (id === null) {
       const names = new Set(connected.map(({ name }) => name));
       const others = this.#readers
@@ -231,17 +265,20 @@ export class Instances {
         otherReaders: others.length,
         others,
         disconnected,
+        stopped: [...this.#stopped].filter((one) => one.namespace === namespace).map(({ process }) => process),
+        conditions,
         layering: this.#readers.layering(namespace),
         progress: null,
       };
     }
     const [known, timers] = [this.#reports.get(namespace), this.timers.get(namespace)];
     const reports = [...(known?.id === id ? known.byInstance : [])].map(([one, report]) => told(one, report));
-    if (timers?.id !== id) return { connected, reports, otherReaders: 0, progress: null };
+    if (timers?.id !== id) return { connected, conditions, reports, otherReaders: 0, progress: null };
     const endMs = timers.bakeEndMs ?? Infinity;
     const bakeRemainingMs = endMs === Infinity ? null : Math.max(0, Math.ceil(endMs - nowMs));
     return {
       connected,
+      conditions,
       reports,
       otherReaders: 0,
       progress: { stageSequence: timers.stageSequence, bakeRemainingMs, silent: [...timers.silent] },

@@ -1,9 +1,26 @@
 /** What the driver of a rollout sees, remembers and decides. */
 import type { Failure } from '../../../lib/contract/instances.ts';
+import type { UnavailableState } from '../../../lib/contract/restarts.ts';
 import type { LiveStatus, RolloutCause } from '../../../lib/contract/rollouts.ts';
 import type { InstanceRow, RolloutHead, RolloutStep } from '../../state/types.ts';
+import type { Claim } from './permits/messages.ts';
 
 const BLAMED_MAX = 100;
+
+/** What the coordinator of permits knows about a process. */
+export interface Condition {
+  readonly process: string;
+  readonly name: string;
+  readonly service: string;
+  readonly namespace: string;
+  /** What it switches for in that namespace. */
+  readonly kind: Claim['kind'];
+  readonly state: UnavailableState | 'waiting' | 'held';
+  readonly forMs: number;
+  readonly failure?: Failure | undefined;
+  /** The hold that stops it, in words. */
+  readonly hold?: string | undefined;
+}
 
 export interface Connected extends Pick<InstanceRow, 'instance' | 'name' | 'caller'> {
   readonly callerId: string;
@@ -13,6 +30,11 @@ export interface Connected extends Pick<InstanceRow, 'instance' | 'name' | 'call
   readonly canary?: boolean | undefined;
   /** Whether it has the namespace as a source. */
   readonly inherits?: boolean | undefined;
+  /** The id under which it asks for permits. Clients up to 0.4.0 name none. */
+  readonly process?: string | undefined;
+  /** When its stream was opened, by the wall clock of its node. */
+  readonly connectedMs?: number | undefined;
+  readonly condition?: Condition | undefined;
 }
 
 export interface Report {
@@ -58,6 +80,10 @@ export interface Timers {
   /** The selected instances without a final report. */
   readonly active: ReadonlyMap<string, Tracked>;
   readonly silent: ReadonlySet<string>;
+  /** Selected instances that have been failing since before their candidate. They are not `active`: neither awaited nor blamed. */
+  readonly excused: ReadonlySet<string>;
+  /** The rollout's sequence, and when that last changed or an instance was last seen switching. */
+  readonly progress: { readonly sequence: number; readonly atMs: number };
   /** When the bake ends unless another instance accepts. */
   readonly dueMs: number;
   /** The same, but null while an instance has yet to accept. */
@@ -86,6 +112,11 @@ export function stop(
   blamed: readonly string[] = [],
 ): Control {
   return { kind: 'rollout-control', id, sequence, action, cause, text, blamed: blamed.slice(0, BLAMED_MAX) };
+}
+
+/** A process that follows a namespace both directly and as a source, or for several consumers, counts once. */
+export function processCount(connected: readonly Connected[]): number {
+  return new Set(connected.map(({ process, instance }) => process ?? instance)).size;
 }
 
 /** Such as "web-1 and 2 more". */

@@ -2,6 +2,7 @@
 import { unavailableLimit } from '../../../lib/contract/instances.ts';
 import { SELECTED_MAX } from '../../../lib/contract/rollouts.ts';
 import type { SelectedInstance } from '../../state/types.ts';
+import { isDown } from './conditions.ts';
 import type { Connected, Observation, Timers } from './observation.ts';
 import { type Service, hasServices, sum, totalOf } from './tally.ts';
 
@@ -15,28 +16,48 @@ export interface Target {
   readonly quota: number;
 }
 
-const sizeOf = (service: Service): number => totalOf(service) + service.unaffected;
+const sizeOf = (service: Service): number => totalOf(service) + service.excused + service.unaffected;
 const compare = (a: string, b: string): number => Number(a > b) - Number(a < b);
 
-export function limitOf(service: Service, { head }: Observation): number {
+export function limitOf(service: Service, { head }: Pick<Observation, 'head'>): number {
   const { maxUnavailable } = head.plan;
   return maxUnavailable === undefined ? Infinity : unavailableLimit(maxUnavailable, sizeOf(service));
 }
 
 /**
  * Volunteers come first, then instances that have another rollout's candidate, so that conflicting values meet in a first stage. Each API
- * key or workload takes its turn. The rest of the order is the same for every namespace.
+ * key or workload takes its turn. The rest of the order is the same for every namespace, except that the newest instance replaces one
+ * that has left: a deployment stops the old ones next.
  */
-function inOrder({ spare, taken }: Service, elsewhere: ReadonlySet<string> | undefined): readonly Connected[] {
+function inOrder({ spare, taken, left }: Service, elsewhere: ReadonlySet<string> | undefined): readonly Connected[] {
   const turns = new Map<string, number>();
   const turnOf = ({ callerId }: Connected): number => turns.set(callerId, (turns.get(callerId) ?? 0) + 1).get(callerId) ?? 0;
   for (const one of taken) turnOf(one);
+  const ageOf = ({ connectedMs = 0 }: Connected): number => (left.length === 0 ? 0 : -connectedMs);
   return spare
     .map((one) => ({ one, rank: (one.canary === true ? 0 : 2) + (elsewhere?.has(one.instance) === true ? 0 : 1) }))
     .toSorted((a, b) => a.rank - b.rank || compare(a.one.name, b.one.name) || compare(a.one.instance, b.one.instance))
     .map(({ one, rank }) => ({ one, rank, turn: turnOf(one) }))
-    .toSorted((a, b) => a.rank - b.rank || a.turn - b.turn)
+    .toSorted((a, b) => a.rank - b.rank || ageOf(a.one) - ageOf(b.one) || a.turn - b.turn)
     .map(({ one }) => one);
+}
+
+/**
+ * Serving instances are chosen as far as the limit allows beside those that are down. A failing one is chosen if nothing else can be,
+ * because the candidate may be its fix. It cannot vouch for the candidate, but counts for the stage's share.
+ *
+ * @param room the limit, less the selected instances that are switching
+ */
+function choose({ service, stage, quota }: Target, room: number, spare: readonly Connected[], { head }: Observation): readonly Connected[] {
+  const { active, excused, down } = service;
+  const wanted = Math.min(quota - active.length, room);
+  const serving = spare.filter((one) => !isDown(one));
+  if (serving.length > 0 && room > down.length) return serving.slice(0, Math.min(wanted, room - down.length));
+  if (serving.length > 0 && room < limitOf(service, { head })) return [];
+  const share = Math.ceil(((head.plan.stages[stage - 1] ?? 0) * (totalOf(service) + excused)) / 100);
+  return spare
+    .filter(({ condition }) => condition?.state === 'failing')
+    .slice(0, Math.max(0, Math.min(wanted, share - active.length - excused)));
 }
 
 /** Returns as many of the missing instances as `maxUnavailable` allows. @param stage that of the command */
@@ -51,10 +72,12 @@ export function pick(targets: readonly Target[], stage: number, { active, silent
   const picked: { readonly place: number; readonly one: SelectedInstance }[] = [];
   for (const target of targets.toSorted((a, b) => compare(a.service.name, b.service.name))) {
     const { service, quota } = target;
-    const count = Math.min(quota - service.active.length, limitOf(service, seen) - switchingIn(target));
-    if (count <= 0 || (sizeOf(service) === 1 && singlesRoom-- <= 0)) continue;
+    const room = limitOf(service, seen) - switchingIn(target);
+    if (quota <= service.active.length || room <= 0 || (sizeOf(service) === 1 && singlesRoom <= 0)) continue;
     elsewhere ??= seen.elsewhere?.();
-    for (const [place, { instance, name, caller, checked }] of inOrder(service, elsewhere).slice(0, count).entries()) {
+    const chosen = choose(target, room, inOrder(service, elsewhere), seen);
+    if (sizeOf(service) === 1) singlesRoom -= chosen.length;
+    for (const [place, { instance, name, caller, checked }] of chosen.entries()) {
       const more = hasServices(plan) ? { service: service.name, checked, stage: target.stage === stage ? undefined : target.stage } : {};
       picked.push({ place, one: { instance, name, caller, ...more } });
     }

@@ -8,8 +8,9 @@ import { ServiceError } from '../../services/errors.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { approvalsFor } from '../change-requests/read.ts';
+import { isDown, unavailableOf } from './conditions.ts';
 import type { Census } from './instances.ts';
-import { type Connected, firstOf, instancesText } from './observation.ts';
+import { type Connected, firstOf, instancesText, processCount } from './observation.ts';
 import type { RolloutServices } from './runtime.ts';
 import { toPlan } from './status.ts';
 import { byService } from './tally.ts';
@@ -29,10 +30,10 @@ export function requireInstances(namespace: string, { minInstances = 1, requireH
       'no-instances',
       `no instance of ${namespace} is connected: a rollout needs a program under run or render, or a client that subscribes with apply. If the published values keep them from starting, start them with --fallback, or ${instead}`,
     );
-  if (connected.length < minInstances)
+  if (processCount(connected) < minInstances)
     throw new ServiceError(
       'no-instances',
-      `the plan requires ${instancesText(minInstances)} of ${namespace}, and only ${connected.length} connected: start more, or ${instead}`,
+      `the plan requires ${instancesText(minInstances)} of ${namespace}, and only ${processCount(connected)} connected: start more, or ${instead}`,
     );
   const unchecked = requireHealthCheck === true ? connected.filter(isUnchecked) : [];
   if (unchecked.length > 0)
@@ -53,8 +54,10 @@ function coverageOf({ connected, disconnected, consulReaders, missing }: Census)
       disconnected: gone.get(name)?.length ?? 0,
     })),
     serviceCount: names.length,
-    withoutHealthCheck: connected.filter(isUnchecked).length,
-    disconnected: disconnected.length,
+    withoutHealthCheck: processCount(connected.filter(isUnchecked)),
+    disconnected: processCount(disconnected),
+    down: unavailableOf(connected.filter(isDown).flatMap(({ condition }) => condition ?? [])).slice(0, SERVICES_LISTED_MAX),
+    held: processCount(connected.filter(({ condition }) => condition?.state === 'held')),
     consulReaders,
     missing: [...missing],
   };
@@ -86,7 +89,7 @@ export async function previewRollout(services: RolloutServices, call: Call, name
     ...read,
     data: {
       ...none,
-      instances: census.connected.length,
+      instances: processCount(census.connected),
       otherReaders: census.otherReaders,
       ...(isSplit ? { coverage: coverageOf(census) } : {}),
       latest,

@@ -1,7 +1,8 @@
 /** Takes a running rollout through its stages. Each service has its own stage, so one that appears late still begins with a canary. */
-import { UNNAMED_SERVICE } from '../../../lib/contract/instances.ts';
+import { UNNAMED_SERVICE, failureText } from '../../../lib/contract/instances.ts';
 import { SELECTED_MAX, planMs } from '../../../lib/contract/rollouts.ts';
-import { type Decision, type Observation, type Timers, firstOf, instancesText, stop } from './observation.ts';
+import { downText } from './conditions.ts';
+import { type Connected, type Decision, type Observation, type Timers, firstOf, instancesText, processCount, stop } from './observation.ts';
 import { type Target, limitOf, pick } from './pick.ts';
 import { type Service, hasServices, ofService, sum, totalOf } from './tally.ts';
 
@@ -87,7 +88,21 @@ function obstacle(standings: readonly Standing[], { head }: Observation): Decisi
   const thinned = standings.find(({ service, lost }) => lost > service.active.length)?.service;
   if (thinned !== undefined) {
     const who = hasServices(head.plan) ? `: ${firstOf(thinned.left[0]?.name, thinned.left.length)}` : '';
-    return stop(head, 'pause', 'left', `more than half of the selected instances${ofService(thinned)} shut down during this stage${who}`);
+    const { failure } = thinned.left[0] ?? {};
+    const why = failure === undefined ? '' : `, before a first passed check (${failureText(failure)})`;
+    return stop(
+      head,
+      'pause',
+      'left',
+      `more than half of the selected instances${ofService(thinned)} shut down during this stage${who}${why}`,
+    );
+  }
+  const held = standings.flatMap(({ service }) =>
+    service.queued.filter(({ condition }) => condition?.state === 'held' && condition.kind === 'candidate'),
+  );
+  if (held.length > 0) {
+    const text = `${firstOf(held[0]?.name, held.length)} would get held values with the candidate: ${held[0]?.condition?.hold}. Write a fix or release the hold, then resume`;
+    return stop(head, 'pause', 'not-allowed', text);
   }
   if (head.plan.requireHealthCheck !== true) return null;
   const unchecked = standings.flatMap(({ service }) => service.spare.filter(({ checked }) => checked !== true));
@@ -97,6 +112,24 @@ function obstacle(standings: readonly Standing[], { head }: Observation): Decisi
     'pause',
     'not-allowed',
     `the plan requires health checks, and ${firstOf(unchecked[0]?.name, unchecked.length)} connected without one`,
+  );
+}
+
+/** The instances that are down in services which have to switch more. Call it when no further instance can be selected. */
+function blockers(targets: readonly Pick<Target, 'service' | 'quota'>[]): readonly Connected[] {
+  return targets.flatMap(({ service: { active, spare, queued, excused, down }, quota }) =>
+    (quota > active.length && spare.length > 0) || queued.length > 0 || (excused > 0 && active.length === 0) ? down : [],
+  );
+}
+
+/** Waits, and pauses if nothing has happened for the plan's `timeout`. @param sinceMs the earliest start of that time */
+function blocked(cause: string, sinceMs: number, { progress: { atMs } }: Timers, { head, nowMs }: Observation): Decision | null {
+  if (nowMs - Math.max(atMs, sinceMs) < planMs(head.plan.timeout)) return null;
+  return stop(
+    head,
+    'pause',
+    'unhealthy',
+    `${cause}. Instances that are down count against maxUnavailable: repair or stop them, then resume`,
   );
 }
 
@@ -114,10 +147,18 @@ function withoutInstances({ head, instances, connected }: Observation): Decision
 }
 
 /** Begins the earliest stage that adds an instance, or publishes. Services that are further on wait for the others. */
-function afterBake(standings: readonly Standing[], timers: Timers, seen: Observation): Decision {
+function afterBake(standings: readonly Standing[], timers: Timers, seen: Observation): Decision | null {
   const { head } = seen;
   const { stages, minInstances = 0 } = head.plan;
-  const tested = timers.active.size - timers.silent.size + sum(standings, ({ service }) => service.unaffected);
+  const counted = seen.connected.filter(
+    ({ instance }) =>
+      seen.instances.get(instance)?.status === 'unaffected' || (timers.active.has(instance) && !timers.silent.has(instance)),
+  );
+  const tested =
+    timers.active.size -
+    timers.silent.size +
+    sum(standings, ({ service }) => service.unaffected) -
+    (counted.length - processCount(counted));
   const nextOf = ({ service }: Standing): number => {
     // Publication would restart the newcomers of the last stage all at once.
     const repeats = service.stage === stages.length && (service.spare.length > limitOf(service, seen) || tested < minInstances);
@@ -135,7 +176,10 @@ function afterBake(standings: readonly Standing[], timers: Timers, seen: Observa
   const targets = standings.map((one, at) =>
     nexts[at] === stage ? { ...one, stage, quota: shareOf(one.service, stage, timers, seen) } : one,
   );
-  return { ...select(targets, stage, timers, seen), ...(stage === head.stage ? { repeats: true } : {}) };
+  const selection = select(targets, stage, timers, seen);
+  const down = selection.instances.length === 0 ? blockers(targets) : [];
+  if (down.length > 0) return blocked(downText(down), timers.bakeEndMs ?? 0, timers, seen);
+  return { ...selection, ...(stage === head.stage ? { repeats: true } : {}) };
 }
 
 export function progress(services: readonly Service[], timers: Timers, seen: Observation): Decision | null {
@@ -152,6 +196,14 @@ export function progress(services: readonly Service[], timers: Timers, seen: Obs
     const text = `all instances${ofService(gone)} shut down, and none connected within ${head.plan.timeout}; resume continues without it`;
     return stop(head, 'pause', 'no-instances', text);
   }
+  // While one instance probes a shared value, the others are not missed.
+  const down = blockers(isProbing(timers, seen) && timers.active.size > 0 ? standings.map((one) => ({ ...one, quota: 0 })) : standings);
+  if (down.length > 0)
+    return blocked(downText(down), timers.bakeEndMs !== null && timers.bakeEndMs <= nowMs ? timers.bakeEndMs : 0, timers, seen);
+  // Whoever has the permits takes no part in this rollout, or is a client that names no process.
+  const queued = services.flatMap((service) => service.queued);
+  if (queued.length > 0)
+    return blocked(`${firstOf(queued[0]?.name, queued.length)} got no restart permit within ${head.plan.timeout}`, 0, timers, seen);
   if (timers.active.size === 0) return withoutInstances(seen);
   return isBaked(timers, seen) ? afterBake(standings, timers, seen) : null;
 }

@@ -12,8 +12,9 @@ import { ServiceError } from '../../services/errors.ts';
 import { timeOf } from '../../services/rows.ts';
 import type { Census } from './instances.ts';
 import { firstOf, instancesText } from './observation.ts';
+import { downText } from './conditions.ts';
 import { deserted } from './progress.ts';
-import { type Service, byService, hasServices, ofService, tally } from './tally.ts';
+import { type Service, byService, excusedOf, hasServices, ofService, sum, tally } from './tally.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import type { RolloutServices } from './runtime.ts';
 
@@ -77,12 +78,20 @@ interface Standing extends Pick<Rollout, 'counts' | 'bakeRemainingMs' | 'instanc
 
 function awaited(head: RolloutHead, { counts, bakeRemainingMs, instances, services }: Standing): string {
   const { plan } = head;
-  const pending = counts.selected + counts.applying;
+  const pending = counts.selected + counts.applying - sum(services, ({ excused }) => excused);
   const [gone] = deserted(services);
   if (pending === 0 && gone !== undefined) return `waiting for an instance${ofService(gone)} to connect`;
-  if (head.quota === null || pending + counts.accepted === 0) return 'selecting instances';
+  // Between two batches of a stage, everybody has accepted. Only a shared value bakes before its first stage is full.
+  const spare = services.flatMap((service) => service.spare);
+  const isProbing = head.stage === 1 && spare.some(({ inherits }) => inherits === true);
+  const isFilling =
+    pending === 0 && spare.length > 0 && !isProbing && counts.accepted + counts.silent + head.leftInStage < (head.quota ?? 0);
+  const isBlocked = services.some(({ down }) => down.length > 0) && pending === sum(services, ({ queued }) => queued.length);
+  if (isBlocked && (pending > 0 || isFilling || counts.accepted === 0 || bakeRemainingMs === 0)) return 'waiting for instances to recover';
+  if (head.quota === null || pending + counts.accepted === 0 || isFilling) return 'selecting instances';
   if (pending > 0) {
-    const failing = instances.filter(({ failure }) => failure !== undefined);
+    const down = new Set(services.flatMap((service) => service.down.map(({ instance }) => instance)));
+    const failing = instances.filter(({ id, status, failure }) => failure !== undefined && status === 'applying' && !down.has(id));
     const [{ name, failure } = {}] = failing;
     const why = failure === undefined ? '' : ` (${firstOf(name, failing.length)}: ${failureText(failure)})`;
     return `waiting for ${instancesText(pending)} to accept${why}`;
@@ -104,7 +113,8 @@ function statusOf(head: RolloutHead, standing: Standing): string {
       : '';
     return `rolled back: ${cause?.text}${recovery}${spared > 0 ? `; ${instancesText(spared)} never saw it` : ''}`;
   }
-  return `${awaited(head, standing)}${counts.left === 0 ? '' : `; ${instancesText(counts.left)} shut down`}`;
+  const down = standing.services.flatMap((service) => service.down);
+  return `${awaited(head, standing)}${down.length === 0 ? '' : `; ${downText(down)}`}${counts.left === 0 ? '' : `; ${instancesText(counts.left)} shut down`}`;
 }
 
 export async function getRollout(
@@ -130,7 +140,13 @@ export async function getRollout(
     return { percent, selected: added.length, accepted: added.filter(({ status }) => status === 'accepted').length };
   });
   const bakeRemainingMs = census?.progress?.stageSequence === head.stageSequence ? census.progress.bakeRemainingMs : null;
-  const tallied = tally({ head, instances: new Map(row.instances.map((one) => [one.instance, one])), connected: census?.connected ?? [] });
+  const seen = {
+    head,
+    instances: new Map(row.instances.map((one) => [one.instance, one])),
+    connected: census?.connected ?? [],
+    reports: census?.reports ?? new Map(),
+  };
+  const tallied = tally(seen, excusedOf(seen));
   const end = Number(cursor) + limit;
   const data: Rollout = {
     id,

@@ -1,14 +1,21 @@
 /** Groups the instances of a rollout by service. */
 import type { Plan } from '../../../lib/contract/rollouts.ts';
 import type { InstanceRow } from '../../state/types.ts';
+import { isDown, isQueued } from './conditions.ts';
 import type { Connected, Observation } from './observation.ts';
 
 export interface Service {
   readonly name: string;
   /** The latest stage that has selected one of its instances; 1 if none has. */
   stage: number;
-  /** Selected, and without a final report. */
+  /** Selected, without a final report, and not excused. */
   readonly active: InstanceRow[];
+  /** Selected, and failing since before that. */
+  excused: number;
+  /** Connected, down, and not `active`. They count against `maxUnavailable`. */
+  readonly down: Connected[];
+  /** Those of `active` that wait for a permit or are held back. */
+  readonly queued: Connected[];
   /** Those that have shut down since the stage began or was resumed. */
   readonly left: InstanceRow[];
   /** Connected, and not selected. */
@@ -24,14 +31,38 @@ export function hasServices({ maxUnavailable }: Plan): boolean {
   return maxUnavailable !== undefined;
 }
 
-export function tally({ head, instances, connected }: Pick<Observation, 'head' | 'instances' | 'connected'>): readonly Service[] {
+/** @param before the earlier result, which lasts while an instance is disconnected or its check goes on failing */
+export function excusedOf(
+  { instances, connected, reports }: Pick<Observation, 'instances' | 'connected' | 'reports'>,
+  before: ReadonlySet<string> = new Set(),
+): ReadonlySet<string> {
+  const failing = connected.filter(({ condition }) => condition?.state === 'failing').map(({ instance }) => instance);
+  const unchanged = [...before].filter((id) => !reports.has(id) || reports.get(id)?.failure !== undefined);
+  return new Set([...failing, ...unchanged].filter((id) => instances.get(id)?.status === null && reports.get(id)?.status !== 'accepted'));
+}
+
+export function tally(
+  { head, instances, connected }: Pick<Observation, 'head' | 'instances' | 'connected'>,
+  excused: ReadonlySet<string>,
+): readonly Service[] {
   const isSplit = hasServices(head.plan);
   const services = new Map<string, Service>();
   const serviceOf = (given = ''): Service => {
     const name = isSplit ? given : '';
     let service = services.get(name);
     if (service === undefined) {
-      service = { name, stage: isSplit ? 1 : head.stage, active: [], left: [], spare: [], taken: [], unaffected: 0 };
+      service = {
+        name,
+        stage: isSplit ? 1 : head.stage,
+        active: [],
+        excused: 0,
+        down: [],
+        queued: [],
+        left: [],
+        spare: [],
+        taken: [],
+        unaffected: 0,
+      };
       services.set(name, service);
     }
     return service;
@@ -39,13 +70,16 @@ export function tally({ head, instances, connected }: Pick<Observation, 'head' |
   for (const row of instances.values()) {
     const service = serviceOf(row.service);
     service.stage = Math.max(service.stage, row.stage);
-    if (row.status === null) service.active.push(row);
+    if (excused.has(row.instance)) service.excused += 1;
+    else if (row.status === null) service.active.push(row);
     else if (row.status === 'left' && row.sequence > head.stageSequence) service.left.push(row);
   }
   for (const one of connected) {
     const row = instances.get(one.instance);
     const service = serviceOf((row ?? one).service);
     (row === undefined ? service.spare : service.taken).push(one);
+    const isActive = row?.status === null && !excused.has(one.instance);
+    if (isActive ? isQueued(one) : isDown(one)) (isActive ? service.queued : service.down).push(one);
     if (row?.status === 'unaffected') service.unaffected += 1;
   }
   return [...services.values()];

@@ -10,6 +10,7 @@ import type { Call } from '../../services/call.ts';
 import type { ApiRequest } from '../../http/exchange.ts';
 import { INSTANCE_HEADER } from '../../../lib/contract/rollouts.ts';
 import { SERVICE_HEADER } from '../../../lib/contract/instances.ts';
+import { CONTAINS_HEADER } from '../../../lib/contract/restarts.ts';
 import { Permit, PermitRequest } from '../../../lib/contract/schemas/restarts.ts';
 import { requestPermit } from '../rollouts/permits/service.ts';
 import { instanceOf } from '../rollouts/instances.ts';
@@ -89,18 +90,20 @@ export const readerRoutes = [
     right: 'read',
     kind: 'node',
     summary: 'Request, renew or return a restart permit',
-    description: 'For instances. With the status `waiting` or `held`, the response comes when that changes, or after 20 s.',
+    description:
+      'For instances, which also report their availability here. With the status `waiting` or `held`, the response comes when that changes, or after 20 s.',
     body: PermitRequest,
     headers: {
       'X-Confman-Instance': 'Random id of the instance',
       'X-Confman-Service': 'Its service; by default `unnamed`',
+      'X-Confman-Contains': 'With commas: digests of earlier writes that `values` still contain',
       'X-Confman-Client': 'Its name; by default that of its API key',
     },
     answers: { 200: { description: 'The state of the permit', schema: Permit } },
     handle: async ({ api, call, body, request }) => {
       const declared = { service: header(request.raw, SERVICE_HEADER) };
       const instance = instanceOf(call.principal, header(request.raw, INSTANCE_HEADER), readerName(request, call), declared);
-      return plainAnswer(await requestPermit(api.services, call, instance, body));
+      return plainAnswer(await requestPermit(api.services, call, instance, body, header(request.raw, CONTAINS_HEADER)));
     },
   }),
 ];

@@ -13,7 +13,7 @@ import { header } from '../../http/request-context.ts';
 import { route } from '../../http/route.ts';
 import { readerName } from './reader-routes.ts';
 import type { RouteContext } from '../../http/route.ts';
-import { SERVICE_HEADER, TRAITS_HEADER } from '../../../lib/contract/instances.ts';
+import { PROCESS_HEADER, SERVICE_HEADER, TRAITS_HEADER } from '../../../lib/contract/instances.ts';
 import { INHERITS_HEADER } from '../../../lib/contract/inheritance.ts';
 import { INSTANCE_HEADER } from '../../../lib/contract/rollouts.ts';
 import { instanceOf } from '../rollouts/instances.ts';
@@ -63,6 +63,7 @@ export const streamRoutes = [
       'X-Confman-Instance': 'Random id with which the reader takes part in rollouts',
       'X-Confman-Service': 'Service of the instance; by default `unnamed`',
       'X-Confman-Traits': 'With commas: `canary`, `health-check`',
+      'X-Confman-Process': 'The id with which its process asks for permits',
       'X-Confman-Inherits': 'The sources that the client follows, or `()`. If they are others, the stream ends with `compacted`',
     },
     answers: { 200: { description: 'Events `change`, `bookmark`, `compacted`, `rollout`', media: [EVENT_STREAM] } },
@@ -80,8 +81,13 @@ export const streamRoutes = [
       if ((query.via !== null || inherits !== undefined) && (query.namespace === null || query.subtree))
         throw new ServiceError('invalid-parameter', 'a layer is one namespace: send namespace and subtree=false');
       const reader = readerName(context.request, call);
-      const declared = { service: header(context.request.raw, SERVICE_HEADER), traits: header(context.request.raw, TRAITS_HEADER) };
-      const instance = id === undefined ? undefined : instanceOf(call.principal, id, reader, declared);
+      const declared = {
+        service: header(context.request.raw, SERVICE_HEADER),
+        traits: header(context.request.raw, TRAITS_HEADER),
+        process: header(context.request.raw, PROCESS_HEADER),
+      };
+      const instance =
+        id === undefined ? undefined : { ...instanceOf(call.principal, id, reader, declared), connectedMs: api.services.sources.nowMs() };
       const input: WatchInput = { ...query, reader, instance, inherits, since: sinceOf(context as never, query.since) };
       return streaming(context as never, async () => startWatch(api.services, api.readers, call, input));
     },

@@ -6,7 +6,7 @@ import type { NamespaceSwitch } from '../../../../lib/contract/schemas/restarts.
 import type { Services } from '../../../services/context.ts';
 import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
 import type { Selections } from '../selections.ts';
-import type { Claim } from './messages.ts';
+import { type Ask, type Claim, isAvailability } from './messages.ts';
 
 type Sources = Pick<Services, 'engine' | 'rules'> & { readonly selections: Selections };
 
@@ -37,8 +37,10 @@ async function claimOf(sources: Sources, { namespace, keys, candidate, leaves }:
 }
 
 /** Empty if the switch is not paced. Nothing is while a node of an earlier release could be the coordinator. */
-export async function claimsOf(sources: Sources, parts: readonly NamespaceSwitch[]): Promise<readonly Claim[]> {
+export async function claimsOf(sources: Sources, parts: readonly NamespaceSwitch[], status: Ask['status']): Promise<readonly Claim[]> {
   if (sources.engine.view(CLUSTER_GROUP).level < SERVICES_LEVEL) return [];
+  // An instance that is down counts under every limit, and needs none of its own.
+  if (isAvailability(status)) return parts.map(({ namespace }) => ({ namespace, kind: 'unchanged', max: 1, timeoutMs: 0 }));
   const claims = await Promise.all(parts.map(async (part) => claimOf(sources, part)));
   const [first] = claims.flat();
   return first === undefined ? [] : parts.map(({ namespace }, at) => claims[at]?.[0] ?? { ...first, namespace, kind: 'unchanged' });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { PermitState, SwitchStatus } from '../../../../lib/contract/restarts.ts';
+import type { PermitState } from '../../../../lib/contract/restarts.ts';
 import { SILENT_MS } from '../../../../lib/contract/rollouts.ts';
 import { Coordinator, GRACE_MS } from './coordinator.ts';
 import type { Ask, Claim } from './messages.ts';
@@ -22,7 +22,7 @@ class Fleet {
     this.say(range(size), 'requested');
   }
 
-  say(ids: readonly number[], status: SwitchStatus, more: Partial<Ask> = {}): void {
+  say(ids: readonly number[], status: Ask['status'], more: Partial<Ask> = {}): void {
     const asks = ids.map((id) => {
       const first = {
         instance: `i${id}`,
@@ -120,14 +120,16 @@ test('a permit that was never used, or was for a candidate, expires without a ho
   }
 });
 
-test('an instance cannot keep its permit for ever', () => {
+test('an instance that overruns its time causes a hold, and counts until it is gone', () => {
   const fleet = new Fleet('write', 4);
   fleet.pass(303_000, [0]);
   expect(fleet.causes).toEqual(['web-0 timeout']);
   fleet.store();
   fleet.coordinator.setHolds([]);
   fleet.pass(1000, [0]);
-  expect(fleet.states.get(1)).toBe('granted');
+  expect(fleet.states.get(1)).toBe('waiting');
+  fleet.say([0], 'cancelled');
+  expect(fleet.in('granted')).toEqual([1]);
 });
 
 test('a rollback stops only if no instance has returned in good health', () => {
@@ -170,4 +172,45 @@ test('a renewal that arrives after the release does not bring the permit back', 
   fleet.say([0], 'switching', { sequence: 8 });
   fleet.pass(SILENT_MS);
   expect([fleet.causes, fleet.coordinator.namespaces.size]).toEqual([[], 0]);
+});
+
+const DOWN = { values: '-', claims: [claim('unchanged')], failure: { source: 'http-probe', status: 500 } } as const;
+
+test('an instance that is down counts against the limit once, until it is ready or silent', () => {
+  const fleet = new Fleet('rollback', 8, GRACE_MS);
+  fleet.say([8, 9], 'failing', DOWN);
+  fleet.pass(GRACE_MS);
+  expect(fleet.in('granted')).toEqual([]);
+  fleet.say([8], 'ready');
+  expect(fleet.in('granted')).toEqual([0]);
+  fleet.say([0], 'switching');
+  fleet.say([0], 'unready', DOWN);
+  const counted = fleet.coordinator.conditions(() => true).filter(({ state }) => state !== 'waiting');
+  expect(counted.map(({ name, state }) => `${name} ${state}`).toSorted()).toEqual(['web-0 switching', 'web-0 unready', 'web-9 failing']);
+  fleet.pass(SILENT_MS - GRACE_MS);
+  expect(fleet.in('granted')).toEqual([1]);
+});
+
+test('a hold stops later values that contain the held ones, until those have worked somewhere', () => {
+  const fleet = new Fleet('write', 4);
+  fleet.say([0], 'failed');
+  fleet.store();
+  fleet.say([1, 2, 3], 'requested', { values: 'newer', contains: ['new'] });
+  expect(fleet.in('held')).toEqual([1, 2, 3]);
+  fleet.say([4], 'proven', { values: 'newer', claims: [claim('unchanged')] });
+  expect(fleet.in('granted')).toEqual([1]);
+});
+
+test('a new instance that works with the published values ends the hold of a rollback', () => {
+  const fleet = new Fleet('rollback', 3);
+  fleet.say([0], 'failed');
+  fleet.say([3], 'proven', { claims: [claim('unchanged')] });
+  expect(fleet.coordinator.holds).toMatchObject([{ outcome: 'recovered' }]);
+});
+
+test('an instance that was failing before does not hold back a rollback', () => {
+  const fleet = new Fleet('rollback', 3, GRACE_MS);
+  fleet.say([0], 'failing', DOWN);
+  for (const status of ['switching', 'failed'] as const) fleet.say([0], status, { values: 'new', claims: [claim('rollback')] });
+  expect(fleet.coordinator.holds).toEqual([]);
 });

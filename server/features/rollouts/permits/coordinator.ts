@@ -1,53 +1,31 @@
 /**
  * Decides which instances may switch to other values, as a pure state machine: from requests, the replicated holds and the time to
  * verdicts and new holds. An instance takes a place in all its namespaces at once or in none, so none waits while it has one.
+ * `ticket.ts` has the states and invariants.
  */
 import { unavailableLimit } from '../../../../lib/contract/instances.ts';
-import type { HoldCause, PermitState } from '../../../../lib/contract/restarts.ts';
+import { type HoldCause, type PermitState, holdText } from '../../../../lib/contract/restarts.ts';
 import { SILENT_MS } from '../../../../lib/contract/rollouts.ts';
+import { assert } from '../../../../lib/kernel/assert.ts';
 import type { Hold } from '../../../state/types.ts';
+import type { Condition } from '../observation.ts';
 import { Holds, type KnownHold } from './holds.ts';
-import { type Ask, type Batch, type Claim, type Verdict, isAsking } from './messages.ts';
+import { type Ask, type Batch, type Verdict, isAsking, isAvailability } from './messages.ts';
+import { type Place, type Pool, type Ticket, add, availabilityKey, isQueued, isSameSwitch, keyOf, move, stateOf } from './ticket.ts';
 
 /** Time in which every holder renews its permit, also through another node. A new coordinator grants none before. */
 export const GRACE_MS = 10_000;
-/** Most instances of one API key or workload that are tracked. Further ones wait. */
-const PER_CALLER_MAX = 50_000;
+/** Most tickets of one API key or workload, up to two for each instance. Further instances wait. */
+const PER_CALLER_MAX = 100_000;
 const PROVEN_MAX = 16;
 
-/** The instances of one service in one namespace. */
-interface Pool {
-  readonly key: string;
-  readonly namespace: string;
-  readonly service: string;
-  readonly queue: Set<Ticket>;
-  /** Digests with which an instance has become healthy. */
-  readonly proven: Set<string>;
-  members: number;
-  holders: number;
-  /** Holders that try written values which are not proven. */
-  canaries: number;
+/** Whether a repeated request leaves a ticket its place. */
+function continues(ticket: Ticket, status: Ask['status']): boolean {
+  const { phase } = ticket;
+  if (isAsking(status)) return isQueued(ticket) || phase === 'offered';
+  if (status === 'switching') return phase === 'switching' || phase === 'overdue';
+  return phase === 'down' && (status === 'unready' || status === 'failing');
 }
-
-/** The last switch of an instance. Once it has `ended`, it is kept to recognize late and repeated requests. */
-interface Ticket {
-  ask: Ask;
-  phase: 'waiting' | 'held' | 'offered' | 'switching' | 'overdue' | 'ended';
-  readonly places: readonly { readonly pool: Pool; claim: Claim; isCanary: boolean }[];
-  replyTo: readonly [agent: string, id: number];
-  heardMs: number;
-  readonly sinceMs: number;
-}
-
-const isQueued = ({ phase }: Ticket): boolean => phase === 'waiting' || phase === 'held';
-const isHolder = ({ phase }: Ticket): boolean => phase === 'offered' || phase === 'switching';
-const stateOf = ({ phase }: Ticket): PermitState =>
-  phase === 'waiting' || phase === 'held' ? phase : phase === 'ended' ? 'none' : 'granted';
-const isSameSwitch = (a: Ask, b: Ask): boolean =>
-  a.values === b.values &&
-  a.service === b.service &&
-  a.claims.length === b.claims.length &&
-  a.claims.every(({ namespace }, at) => namespace === b.claims[at]?.namespace);
 
 export class Coordinator {
   readonly #holds = new Holds();
@@ -76,7 +54,26 @@ export class Coordinator {
 
   /** Namespaces in which instances switch, or have lately. */
   get namespaces(): ReadonlySet<string> {
-    return new Set([...this.#pools.values()].map(({ namespace }) => namespace));
+    const namespaces = new Set<string>();
+    for (const { ask, places } of this.#tickets.values())
+      if (!isAvailability(ask.status)) for (const { pool } of places) namespaces.add(pool.namespace);
+    return namespaces;
+  }
+
+  /** The instances that wait or are unavailable, once for each selected namespace and ticket. */
+  conditions(selects: (namespace: string) => boolean): readonly Condition[] {
+    return [...this.#tickets.values()].flatMap((ticket) => {
+      const { ask, phase, places, unavailableMs } = ticket;
+      if (phase === 'ended') return [];
+      const { instance: process, name, service, failure } = ask;
+      const down = ask.status === 'failing' ? 'failing' : 'unready';
+      const state = phase === 'down' || phase === 'overdue' ? down : phase === 'offered' ? 'switching' : phase;
+      const [known] = phase === 'held' ? this.#holdsOf(ticket) : [];
+      const facts = { process, name, service, state, failure, forMs: Math.round(this.#nowMs - unavailableMs) } as const;
+      return places
+        .filter(({ pool }) => selects(pool.namespace))
+        .map(({ claim: { namespace, kind } }) => ({ ...facts, namespace, kind, hold: known && holdText(known.hold) }));
+    });
   }
 
   /** Takes the requests of a node. A failure is `waiting` until its holds are stored, and has to be sent again. */
@@ -94,9 +91,9 @@ export class Coordinator {
     this.#advance(nowMs);
     for (const ticket of this.#tickets.values()) {
       const { ask, phase, heardMs, sinceMs } = ticket;
-      if (phase === 'held') for (const known of this.#holds.of(ask)) known.usedMs = nowMs;
+      if (phase === 'held') for (const known of this.#holdsOf(ticket)) known.usedMs = nowMs;
       if (nowMs - heardMs >= SILENT_MS) {
-        if (phase === 'switching') this.#blame(ticket.ask, 'silent');
+        if (phase === 'switching') this.#blame(ask, 'silent');
         this.#remove(ticket);
       } else if (phase === 'switching' && ask.claims.every(({ timeoutMs }) => heardMs - sinceMs >= timeoutMs)) {
         this.#blame(ask, 'timeout');
@@ -133,8 +130,8 @@ export class Coordinator {
   }
 
   #receive(ask: Ask, replyTo: Ticket['replyTo']): PermitState {
-    const { instance, sequence, status } = ask;
-    const known = this.#tickets.get(instance);
+    const { sequence, status } = ask;
+    const known = this.#tickets.get(keyOf(ask));
     const isFull = known === undefined && (this.#perCaller.get(ask.callerId) ?? 0) >= PER_CALLER_MAX;
     if (isFull) return isAsking(status) ? 'waiting' : 'none';
     // A request that a node has given up ends with a cancellation under the same number.
@@ -143,33 +140,35 @@ export class Coordinator {
     if (status === 'failed') return this.#failed(ask);
     if (ticket === null) return isAsking(status) ? 'waiting' : 'none';
     if (isAsking(status)) {
-      if (ticket.phase !== 'offered' || this.#holds.of(ask).length > 0) this.#consider(ticket);
+      if (ticket.phase !== 'offered' || this.#holdsOf(ticket).length > 0) this.#consider(ticket);
     } else if (status === 'switching') {
       if (ticket.phase !== 'overdue') this.#move(ticket, 'switching');
-    } else if (status === 'healthy') this.#prove(ticket);
+    } else if (status === 'unready' || status === 'failing') this.#move(ticket, 'down');
+    else if (status === 'healthy' || status === 'proven') this.#prove(ticket);
     return stateOf(ticket);
   }
 
   #update(known: Ticket | undefined, ask: Ask, replyTo: Ticket['replyTo']): Ticket {
-    const { status, service, claims } = ask;
+    const { instance, status, claims } = ask;
     const nowMs = this.#nowMs;
     const isRepeated = known !== undefined && isSameSwitch(known.ask, ask);
-    const goesOn = isAsking(status)
-      ? isRepeated && (isQueued(known) || known.phase === 'offered')
-      : isRepeated && status === 'switching' && (known.phase === 'switching' || known.phase === 'overdue');
-    if (goesOn && known !== undefined) {
+    if (isRepeated && continues(known, status)) {
       for (const [at, place] of known.places.entries()) place.claim = claims[at] ?? place.claim;
       return Object.assign(known, { ask, replyTo, heardMs: nowMs });
     }
-    const places = claims.map((claim) => ({ claim, pool: this.#join(claim.namespace, service), isCanary: false }));
+    const places = claims.map((claim) => ({ claim, pool: this.#join(claim.namespace, ask), isCanary: false }));
     if (known !== undefined) this.#remove(known);
-    const ticket: Ticket = { ask, phase: 'ended', places, replyTo, heardMs: nowMs, sinceMs: nowMs };
-    this.#tickets.set(ask.instance, ticket);
-    this.#perCaller.set(ask.callerId, (this.#perCaller.get(ask.callerId) ?? 0) + 1);
+    const wasFailing =
+      isRepeated && !isAsking(status) && known.phase !== 'ended'
+        ? known.wasFailing
+        : this.#tickets.get(availabilityKey(instance))?.ask.status === 'failing';
+    const ticket: Ticket = { ask, phase: 'ended', places, replyTo, heardMs: nowMs, sinceMs: nowMs, unavailableMs: nowMs, wasFailing };
+    this.#tickets.set(keyOf(ask), ticket);
+    add(this.#perCaller, ask.callerId, 1);
     return ticket;
   }
 
-  #join(namespace: string, service: string): Pool {
+  #join(namespace: string, { service, instance }: Ask): Pool {
     const key = `${namespace}\n${service}`;
     const pool = this.#pools.get(key) ?? {
       key,
@@ -177,57 +176,64 @@ export class Coordinator {
       service,
       queue: new Set(),
       proven: new Set(),
-      members: 0,
-      holders: 0,
+      members: new Map(),
+      unavailable: new Map(),
       canaries: 0,
     };
     this.#pools.set(key, pool);
-    pool.members += 1;
+    add(pool.members, instance, 1);
     return pool;
   }
 
   #remove(ticket: Ticket): void {
     const { instance, callerId } = ticket.ask;
     this.#move(ticket, 'ended');
-    this.#tickets.delete(instance);
-    for (const { pool } of ticket.places) if (--pool.members === 0) this.#pools.delete(pool.key);
-    const left = (this.#perCaller.get(callerId) ?? 0) - 1;
-    if (left > 0) this.#perCaller.set(callerId, left);
-    else this.#perCaller.delete(callerId);
+    this.#tickets.delete(keyOf(ticket.ask));
+    for (const { pool } of ticket.places) {
+      add(pool.members, instance, -1);
+      if (pool.members.size > 0) continue;
+      assert(pool.queue.size + pool.unavailable.size + pool.canaries === 0, () => `${pool.key} has no members, but counts some`);
+      this.#pools.delete(pool.key);
+    }
+    add(this.#perCaller, callerId, -1);
   }
 
-  /** Changes the phase of a ticket, and with it the queues and counts of its pools. */
   #move(ticket: Ticket, phase: Ticket['phase']): void {
-    const wasHolder = isHolder(ticket);
-    ticket.phase = phase;
-    for (const place of ticket.places) {
-      const { pool, claim } = place;
-      if (isQueued(ticket)) pool.queue.add(ticket);
-      else pool.queue.delete(ticket);
-      if (wasHolder === isHolder(ticket)) continue;
-      if (wasHolder) this.#changed.add(pool);
-      else place.isCanary = claim.kind === 'write' && !pool.proven.has(ticket.ask.values);
-      pool.holders += wasHolder ? -1 : 1;
-      if (place.isCanary) pool.canaries += wasHolder ? -1 : 1;
+    if (phase === 'offered') {
+      assert(
+        ticket.places.every((place) => this.#hasRoom(place)),
+        () => `${ticket.ask.name} gets a permit beyond the limit`,
+      );
+      assert(this.#holdsOf(ticket).length === 0, () => `${ticket.ask.name} gets a permit for held values`);
     }
+    if (move(ticket, phase, this.#nowMs)) for (const { pool } of ticket.places) this.#changed.add(pool);
+  }
+
+  /** A hold on an earlier write also stops values that contain it, unless those have worked and are therefore its fix. */
+  #holdsOf({ ask, places }: Ticket): readonly KnownHold[] {
+    const { values, contains = [] } = ask;
+    return this.#holds.of(
+      ask,
+      contains.length === 0 || places.some(({ pool }) => pool.proven.has(values)) ? [values] : [values, ...contains],
+    );
   }
 
   /** Queues a ticket. Unless somebody has left meanwhile, those before it cannot go, so it is the only one to examine. */
   #consider(ticket: Ticket): void {
-    this.#move(ticket, this.#holds.of(ticket.ask).length > 0 ? 'held' : 'waiting');
+    this.#move(ticket, this.#holdsOf(ticket).length > 0 ? 'held' : 'waiting');
     if (this.#nowMs < this.#openMs) for (const { pool } of ticket.places) this.#changed.add(pool);
     else if (!ticket.places.some(({ pool }) => this.#changed.has(pool)) && this.#mayGo(ticket)) this.#move(ticket, 'offered');
   }
 
-  #hasRoom({ pool, claim }: Ticket['places'][number]): boolean {
+  #hasRoom({ pool, claim }: Place): boolean {
     // Instances that take no part in rollouts are known only by their requests.
-    return pool.holders < unavailableLimit(claim.max, this.#sizes.get(pool.namespace)?.get(pool.service) ?? pool.members);
+    return pool.unavailable.size < unavailableLimit(claim.max, this.#sizes.get(pool.namespace)?.get(pool.service) ?? pool.members.size);
   }
 
-  #mayGo({ phase, places, ask }: Ticket): boolean {
-    const isTried = ({ pool, claim }: Ticket['places'][number]): boolean =>
-      claim.kind === 'write' && pool.canaries > 0 && !pool.proven.has(ask.values);
-    return phase === 'waiting' && places.every((place) => this.#hasRoom(place) && !isTried(place));
+  #mayGo(ticket: Ticket): boolean {
+    const { phase, places, ask } = ticket;
+    const isTried = ({ pool, claim }: Place): boolean => claim.kind === 'write' && pool.canaries > 0 && !pool.proven.has(ask.values);
+    return phase === 'waiting' && places.every((place) => this.#hasRoom(place) && !isTried(place)) && this.#holdsOf(ticket).length === 0;
   }
 
   #admit(): void {
@@ -252,7 +258,7 @@ export class Coordinator {
   /** Applies a change of the holds to a queue. */
   #review(pool: Pool): void {
     for (const ticket of pool.queue) {
-      const phase = this.#holds.of(ticket.ask).length > 0 ? 'held' : 'waiting';
+      const phase = this.#holdsOf(ticket).length > 0 ? 'held' : 'waiting';
       if (phase !== ticket.phase) this.#tell(ticket, phase);
     }
     this.#changed.add(pool);
@@ -260,10 +266,11 @@ export class Coordinator {
 
   #prove({ ask, places }: Ticket): void {
     this.#holds.healthy(ask);
-    if (this.#holds.of(ask).some(({ hold }) => hold.kind === 'write')) return;
+    if (this.#holds.of(ask, [ask.values]).some(({ hold }) => hold.kind === 'write')) return;
     for (const { pool } of places) {
+      const isNew = !pool.proven.has(ask.values);
       for (const oldest of pool.proven.add(ask.values)) if (pool.proven.size > PROVEN_MAX) pool.proven.delete(oldest);
-      this.#changed.add(pool);
+      if (isNew) this.#review(pool);
     }
   }
 
@@ -271,16 +278,18 @@ export class Coordinator {
     const report = `${ask.instance} ${ask.sequence}`;
     if (!this.#failures.has(report)) this.#blame(ask, 'failed');
     this.#failures.set(report, this.#nowMs);
-    return this.#holds.of(ask).some(({ stored }) => stored === null) ? 'waiting' : 'none';
+    return this.#holds.of(ask, [ask.values]).some(({ stored }) => stored === null) ? 'waiting' : 'none';
   }
 
   /** Holds back the rest of a service. The failure of a candidate is left to its rollout. */
   #blame({ instance, name, callerId, service, values, claims, failure }: Ask, cause: HoldCause): void {
     if (claims.some(({ kind }) => kind === 'candidate')) return;
+    const wasFailing = this.#tickets.get(instance)?.wasFailing === true;
     for (const { namespace, kind } of claims) {
       const pool = this.#pools.get(`${namespace}\n${service}`);
-      // A rollback repairs something, so it stops only if no instance has returned in good health.
-      const goesOn = kind === 'rollback' && (pool?.proven.has(values) === true || (pool?.queue.size === 0 && this.#nowMs >= this.#openMs));
+      // A rollback repairs something, so it stops only if no instance has returned in good health. One that was failing before proves nothing.
+      const goesOn =
+        kind === 'rollback' && (wasFailing || pool?.proven.has(values) === true || (pool?.queue.size === 0 && this.#nowMs >= this.#openMs));
       if (goesOn || kind === 'candidate' || kind === 'unchanged') continue;
       const before = this.holds.length;
       this.#holds.add({ namespace, service, values, kind, instance, name, callerId, cause, failure: failure ?? null }, this.#nowMs);

@@ -26,9 +26,10 @@ export class Holds {
     return [...this.#known.values()];
   }
 
-  /** The holds that stop a switch. */
-  of(ask: Ask): readonly KnownHold[] {
-    return this.#known.size === 0 ? [] : ask.claims.flatMap(({ namespace }) => this.#known.get(keyOf(namespace, ask)) ?? []);
+  /** The holds on any of the digests, for the service and namespaces of a switch. */
+  of({ service, claims }: Ask, digests: readonly string[]): readonly KnownHold[] {
+    if (this.#known.size === 0) return [];
+    return claims.flatMap(({ namespace }) => digests.flatMap((values) => this.#known.get(keyOf(namespace, { service, values })) ?? []));
   }
 
   add(hold: NewHold, nowMs: number): void {

@@ -7,6 +7,7 @@ import { systemCall } from '../../../services/routing/group-client.ts';
 import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
 import type { Hold } from '../../../state/types.ts';
 import type { Instances } from '../instances.ts';
+import { type Condition, processCount } from '../observation.ts';
 import { writeLimit } from './claims.ts';
 import { Coordinator, GRACE_MS } from './coordinator.ts';
 import type { KnownHold } from './holds.ts';
@@ -58,6 +59,11 @@ export class PermitJob {
     const verdicts = term.coordinator.exchange(batch, sources.tickMs());
     this.#store(term);
     return { epoch: `${engine.nodeId} ${term.term}`, verdicts };
+  }
+
+  /** Empty unless this node is the coordinator. */
+  conditions(selects: (namespace: string) => boolean): readonly Condition[] {
+    return this.#current()?.coordinator.conditions(selects) ?? [];
   }
 
   /** @returns whether any instance switches */
@@ -116,7 +122,7 @@ export class PermitJob {
     const services = groupBy(connected, ({ service, inherits }) =>
       inherits === true ? service.slice(0, service.lastIndexOf('@')) : service,
     );
-    coordinator.setSizes(namespace, new Map([...services].map(([service, all]) => [service, all.length])));
+    coordinator.setSizes(namespace, new Map([...services].map(([service, all]) => [service, processCount(all)])));
   }
 
   /** @returns undefined if the namespace cannot be read now */

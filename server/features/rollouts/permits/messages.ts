@@ -1,6 +1,12 @@
 /** What nodes and the coordinator of permits tell each other. */
 import type { Failure, MaxUnavailable } from '../../../../lib/contract/instances.ts';
-import type { HoldKind, PermitState, SwitchStatus } from '../../../../lib/contract/restarts.ts';
+import {
+  AVAILABILITIES,
+  type Availability,
+  type HoldKind,
+  type PermitState,
+  type SwitchStatus,
+} from '../../../../lib/contract/restarts.ts';
 
 /** Methods of relayed requests. They are no HTTP methods, so only nodes can send them. */
 export const PERMITS_METHOD = 'PERMITS';
@@ -23,8 +29,10 @@ export interface Ask {
   readonly callerId: string;
   readonly service: string;
   readonly sequence: number;
-  readonly status: SwitchStatus;
+  readonly status: SwitchStatus | Availability;
   readonly values: string;
+  /** Digests of earlier writes that `values` still contain. */
+  readonly contains?: readonly string[] | undefined;
   readonly claims: readonly Claim[];
   readonly failure?: Failure | undefined;
 }
@@ -44,6 +52,10 @@ export interface BatchResponse {
   readonly verdicts: readonly Verdict[];
 }
 
-export function isAsking(status: SwitchStatus): boolean {
+export function isAvailability(status: Ask['status']): status is Availability {
+  return AVAILABILITIES.some((one) => one === status);
+}
+
+export function isAsking(status: Ask['status']): boolean {
   return status === 'requested' || status === 'waiting' || status === 'held';
 }

@@ -9,6 +9,7 @@ import type { Services } from '../../../services/context.ts';
 import { systemCall } from '../../../services/routing/group-client.ts';
 import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
 import type { HoldRow, Scope } from '../../../state/types.ts';
+import { unavailableOf } from '../conditions.ts';
 import { PermitAgent } from './agent.ts';
 import { Fallbacks } from './fallbacks.ts';
 import { PermitJob } from './job.ts';
@@ -23,7 +24,7 @@ export interface Selector {
   readonly scope: Scope;
 }
 
-type Conditions = Pick<Restarts, 'counts' | 'returning' | 'instances'>;
+type Conditions = Pick<Restarts, 'counts' | 'returning' | 'instances' | 'unavailable'>;
 type NodeMethod = readonly [string, (body: RelayRequest['body']) => RelayAnswer];
 
 const selects = ({ namespace, scope }: Selector, name: string): boolean => (namespace === null ? covers(scope, name) : name === namespace);
@@ -63,15 +64,20 @@ export class RestartNode {
       const { leader, stale, condition } = engine.view(CLUSTER_GROUP);
       return leader !== null && !stale && condition === 'ok';
     };
-    const isHeld = ({ service, values, claims }: Ask): boolean =>
+    const isHeld = ({ service, values, contains = [], claims }: Ask): boolean =>
       this.#allHolds().some(
-        (hold) => hold.values === values && hold.service === service && claims.some(({ namespace }) => namespace === hold.namespace),
+        (hold) =>
+          [values, ...contains].includes(hold.values) &&
+          hold.service === service &&
+          claims.some(({ namespace }) => namespace === hold.namespace),
       );
     const id = `${engine.nodeId} ${Buffer.from(sources.randomBytes(6)).toString('hex')}`;
     this.#engine = engine;
     this.#stopping = stopping;
     this.agent = new PermitAgent({ id, send, hasLeader, isHeld, tickMs, stopping, openMax, onChange });
     this.job = new PermitJob(parts, stopping);
+    parts.instances.conditionsOf = (namespace) =>
+      this.job.conditions((one) => one === namespace || parts.rules.sources(one).includes(namespace));
     this.fallbacks = new Fallbacks(tickMs, onChange);
     this.methods = [
       nodeMethod(PERMITS_METHOD, (batch) => this.job.exchange(batch as Batch)),
@@ -108,6 +114,7 @@ export class RestartNode {
       counts: countsOf((condition) => all.filter((one) => one.condition === condition).length),
       returning: all.filter(({ kind }) => kind === 'rollback').length,
       instances: listed(all),
+      unavailable: unavailableOf(this.job.conditions((namespace) => selects(selector, namespace))).slice(0, LISTED_MAX),
     };
   }
 
@@ -130,6 +137,7 @@ export class RestartNode {
       counts: { ...counts, fallback: counts.fallback - (all.length - instances.length) },
       returning: parts.reduce((sum, { returning }) => sum + returning, 0),
       instances: listed(instances),
+      unavailable: parts.flatMap(({ unavailable = [] }) => unavailable).slice(0, LISTED_MAX),
       missing: others.filter((_, at) => responses[at] === null),
     };
   }

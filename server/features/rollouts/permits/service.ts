@@ -1,6 +1,6 @@
 /** Takes the requests of instances for permits, describes restarts to users, and releases holds. */
 import { SERVICES_LEVEL } from '../../../../lib/contract/command-levels.ts';
-import { PERMIT_POLL_MS, holdText } from '../../../../lib/contract/restarts.ts';
+import { CONTAINS_MAX, DIGEST, PERMIT_POLL_MS, holdText } from '../../../../lib/contract/restarts.ts';
 import type { Permit, PermitRequest, Released, RestartHold, Restarts } from '../../../../lib/contract/schemas/restarts.ts';
 import type { Call, WriteCall, WriteResult } from '../../../services/call.ts';
 import { ServiceError } from '../../../services/errors.ts';
@@ -23,17 +23,28 @@ import { restartsOfSources } from './sources.ts';
 const REPLY_MS = 2000;
 const FIRST_REPLY_MS = 5000;
 
+function digestsOf(header: string): readonly string[] | undefined {
+  if (header === '') return undefined;
+  const digests = header.split(',', CONTAINS_MAX + 1).map((one) => one.trim());
+  if (digests.length <= CONTAINS_MAX && digests.every((one) => DIGEST.test(one))) return digests;
+  throw new ServiceError('invalid-parameter', `X-Confman-Contains has up to ${CONTAINS_MAX} digests like "values", separated by commas`);
+}
+
+/** @param contained the header `X-Confman-Contains` */
 export async function requestPermit(
   services: RolloutServices,
   call: Call,
   { instance, name, callerId, service }: Connected,
   { namespaces, ...request }: PermitRequest,
+  contained = '',
 ): Promise<Permit> {
   const { agent } = services.restarts;
   const { status } = request;
   for (const { namespace } of namespaces) requireSubscriber(services, call, namespace);
-  const claims = async (): Promise<Ask['claims']> => claimsOf(services, namespaces);
-  const ask: Ask = { ...request, instance, name, callerId, service, claims: await claims() };
+  if (status === 'stopped' && request.failure === undefined)
+    for (const { namespace } of namespaces) services.instances.stopped([namespace, ...services.rules.sources(namespace)], instance);
+  const claims = async (): Promise<Ask['claims']> => claimsOf(services, namespaces, status);
+  const ask: Ask = { ...request, instance, name, callerId, service, contains: digestsOf(contained), claims: await claims() };
   if (ask.claims.length === 0) {
     // The switch may have been paced when it began.
     if (status !== 'requested' && services.engine.view(CLUSTER_GROUP).level >= SERVICES_LEVEL) agent.cancel(ask);

@@ -3,7 +3,7 @@ import { type Plan, completePlan } from '../../../../lib/contract/rollouts.ts';
 import { must } from '../../../../lib/kernel/assert.ts';
 import type { InstanceRow, RolloutHead } from '../../../state/types.ts';
 import { decide } from '../decide.ts';
-import type { Connected, Decision, Observation, Report, Timers } from '../observation.ts';
+import type { Condition, Connected, Decision, Observation, Report, Timers } from '../observation.ts';
 
 export const connect = (name: string, caller = 'key'): Connected => ({ instance: name, name, caller, callerId: caller, service: caller });
 
@@ -46,9 +46,17 @@ export class Fleet {
     return this;
   }
 
-  leave(id: string, healthy?: boolean): void {
+  /** Sets what the coordinator of permits knows about an instance; null for nothing. */
+  know(id: string, state: Condition['state'] | null, more: Partial<Condition> = {}): this {
+    const facts = { process: id, name: id, service: '', namespace: '', kind: 'candidate', forMs: 0, ...more } as const;
+    const condition = state === null ? undefined : { ...facts, state };
+    this.connected = this.connected.map((one) => (one.instance === id ? { ...one, condition } : one));
+    return this;
+  }
+
+  leave(id: string, healthy?: boolean, failure?: InstanceRow['failure']): void {
     this.connected = this.connected.filter(({ instance }) => instance !== id);
-    this.#finish(id, { status: 'left', healthy });
+    this.#finish(id, { status: 'left', healthy, failure });
   }
 
   /** Returns the first decision other than a selection, or null if there is none within `seconds`. */

@@ -57,7 +57,7 @@ export interface OpenSettings {
   /** Reports the result of a health check, if `settings` have a candidate. */
   readonly setFailing: (settings: readonly Snapshot[], failure: Failure | null) => void;
   /** Declines all candidates among `settings`. The published state follows. */
-  readonly decline: (settings: readonly Snapshot[], why: RejectionReason | 'unaffected', failure?: Failure) => void;
+  readonly decline: (settings: readonly Snapshot[], why: RejectionReason | 'unaffected' | 'left', failure?: Failure) => void;
   /** Takes no further part in rollouts. */
   readonly leave: () => Promise<void>;
   readonly close: () => Promise<void>;
@@ -153,8 +153,9 @@ export async function openSettings(run: Run, options: OpenOptions): Promise<Open
     isRecovering = true;
     decline(current(), reason, lastFailure);
   };
-  const rolloutOptions = { rollouts: !once && run.options['rollout'] !== false, service, canary, checked, onReject };
   const permits = once ? null : await client.permits({ service, onWait: (reason) => onNotice(WAITING[reason]) });
+  const rollouts = !once && run.options['rollout'] !== false;
+  const rolloutOptions = { rollouts, service, canary, checked, processId: permits?.id, onReject };
   const apply = (snapshot: Snapshot): void => {
     const { namespace, deleted } = snapshot;
     if (deleted) onNotice(`${namespace} does not exist any more; the current values stay in use until it has entries again`);
@@ -165,17 +166,9 @@ export async function openSettings(run: Run, options: OpenOptions): Promise<Open
     isRecovering &&= hasCandidate(current());
   };
   const open = async (namespace: string): Promise<void> => {
-    const reading = {
-      ...read,
-      ...skipRestricted(run),
-      inherit: !flagOption(run, 'own'),
-      signal: closing.signal,
-      cache: saved,
-      maxAgeMs: isStrict ? 0 : maxAgeMs,
-      apply,
-      autoAccept: false,
-    };
-    const view = await subscribe(client, namespace, { ...reading, ...rolloutOptions }, patience);
+    const reading = { ...read, ...skipRestricted(run), inherit: !flagOption(run, 'own'), signal: closing.signal, cache: saved };
+    const applying = { maxAgeMs: isStrict ? 0 : maxAgeMs, apply, autoAccept: false };
+    const view = await subscribe(client, namespace, { ...reading, ...applying, ...rolloutOptions }, patience);
     views.set(namespace, view);
     logStatus(view, closing.signal, onNotice);
     if (once) view.close();

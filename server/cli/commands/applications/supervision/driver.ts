@@ -154,10 +154,8 @@ export class Driver {
     switch (effect.type) {
       case 'ask':
         return void this.#ask(effect);
-      case 'release':
-      case 'cancel':
-      case 'recovered':
-        return this.#endPermit(effect.type);
+      case 'abandon':
+        return source.decline(effect.wanted.settings, 'left', effect.failure);
       case 'start':
       case 'reload':
         return this.#load(effect);
@@ -188,7 +186,9 @@ export class Driver {
       case 'exit':
         if (!this.#state.leaving) source.saved.trial.end();
         this.#leave();
-        this.#exited.resolve(effect.status);
+        return this.#exited.resolve(effect.status);
+      default:
+        return this.#report(effect);
     }
   }
 
@@ -202,9 +202,16 @@ export class Driver {
     if (!signal.aborted) this.dispatch({ type: 'permitted' });
   }
 
-  #endPermit(how: 'release' | 'cancel' | 'recovered'): void {
-    if (how === 'cancel') this.#asking.abort();
-    this.#options.source.permits?.[how === 'recovered' ? 'recover' : how]();
+  #report(effect: SupervisorEffect<Desired>): void {
+    const {
+      source: { permits },
+      workload,
+    } = this.#options;
+    if (effect.type === 'cancel') this.#asking.abort();
+    if (effect.type === 'release' || effect.type === 'cancel') permits?.[effect.type]();
+    if (effect.type === 'recovered') permits?.recover();
+    if (effect.type === 'availability') permits?.setOutage(effect.wanted.settings, effect.outage);
+    if (effect.type === 'proven') permits?.prove({ to: effect.wanted.settings, uses: (_, key) => workload.uses(effect.wanted, key) });
   }
 
   #load({ type, wanted, isNew, fallback }: Extract<SupervisorEffect<Desired>, { type: 'start' | 'reload' }>): void {
@@ -270,6 +277,7 @@ export class Driver {
   #leave(): void {
     this.#endRound();
     this.#asking.abort();
+    this.#options.source.permits?.stop(this.#state.has.settings, this.#state.evidence.failed);
     void this.#options.source.leave();
     const signals = this.#delayed ?? [];
     this.#delayed = null;

@@ -1,0 +1,74 @@
+/** Tests how a rollout treats instances that are down, wait for a permit, or are held back. */
+import { expect, test } from 'vitest';
+import type { Plan } from '../../../lib/contract/rollouts.ts';
+import { Fleet } from './testing/virtual-fleet.ts';
+
+const failure = { source: 'http-probe', status: 500 } as const;
+const fleetOf = (size: number, plan: Partial<Plan> = {}): Fleet =>
+  new Fleet(0, { maxUnavailable: '25%', bake: '10s', timeout: '1m', ...plan }).add('web', size);
+
+function ill(fleet: Fleet, id: string): Fleet {
+  fleet.behaviour.set(id, 'failing');
+  return fleet.know(id, 'failing', { failure });
+}
+
+test('the only serving instance is not selected, and the pause names the failing one', () => {
+  const fleet = ill(fleetOf(2), 'web1');
+  expect(fleet.run(120)).toBe('pause unhealthy');
+  expect(fleet.selections.flat()).toEqual(['web1']);
+  expect(fleet.text).toContain('web1 is down, independently of this rollout (the HTTP probe returned status 500)');
+});
+
+test('a fix reaches instances that are all failing, stage by stage', () => {
+  const fleet = fleetOf(4);
+  for (const { instance } of fleet.connected) fleet.know(instance, 'failing', { failure });
+  for (let second = 0; second < 100 && fleet.run(1) === null; second++) for (const id of fleet.instances.keys()) fleet.know(id, null);
+  expect([fleet.run(1), fleet.selections]).toEqual(['publish', [['web0'], ['web1'], ['web2'], ['web3']]]);
+});
+
+test('a value that fixes nothing reaches no more failing instances than the first stage asks for', () => {
+  const fleet = ['web0', 'web1', 'web2', 'web3'].reduce(ill, fleetOf(4));
+  expect([fleet.run(120), fleet.selections.flat()]).toEqual(['pause unhealthy', ['web0']]);
+});
+
+test('a larger service goes on in smaller batches', () => {
+  const fleet = ill(fleetOf(8), 'web0');
+  expect(fleet.run(300)).toBe('publish');
+  expect(fleet.selections.filter(({ length }) => length > 0)).toEqual([1, 2, 3, 4, 5, 6, 7, 0].map((at) => [`web${at}`]));
+});
+
+test('a later stage waits for a starting instance, and is not skipped', () => {
+  const fleet = fleetOf(3);
+  fleet.run(5);
+  expect([fleet.know('web2', 'unready').run(40), fleet.selections.flat()]).toEqual([null, ['web0']]);
+  expect([fleet.know('web2', null).run(100), fleet.selections.flat()]).toEqual(['publish', ['web0', 'web1', 'web2']]);
+});
+
+test('waiting for a permit is no failure to accept', () => {
+  const fleet = fleetOf(2).know('web0', 'waiting');
+  fleet.behaviour.set('web0', 'applying');
+  expect([fleet.run(120), fleet.text]).toEqual(['pause unhealthy', expect.stringContaining('web0 got no restart permit')]);
+});
+
+test('a selected instance that is held back pauses the rollout, unless it has yet to ask for the candidate', () => {
+  const hold = 'web is held back: web9 failed with the new values';
+  const fleet = fleetOf(2).know('web0', 'held', { hold, kind: 'write' });
+  fleet.behaviour.set('web0', 'applying');
+  expect(fleet.run(5)).toBeNull();
+  expect([fleet.know('web0', 'held', { hold }).run(1), fleet.text]).toEqual(['pause not-allowed', expect.stringContaining(hold)]);
+});
+
+test('the newest instance replaces a canary, and its shutdown while it starts pauses', () => {
+  const fleet = fleetOf(3);
+  fleet.run(3);
+  fleet.add('web', 1, { connectedMs: 1 }, 7).leave('web0', true);
+  fleet.behaviour.set('web7', 'failing');
+  fleet.run(3);
+  fleet.leave('web7', undefined, failure);
+  expect([fleet.run(3), fleet.selections.flat()]).toEqual(['pause left', ['web0', 'web7']]);
+});
+
+test('a process with two streams counts once', () => {
+  const fleet = fleetOf(0, { minInstances: 2 }).add('web', 1, { process: 'p' }).add('web@shop', 1, { process: 'p' });
+  expect([fleet.run(100), fleet.text]).toEqual(['pause no-instances', expect.stringContaining('only 1 took part')]);
+});

@@ -1,0 +1,49 @@
+/** Joins what the coordinator of permits knows about processes to their streams. Pure. */
+import { failureText } from '../../../lib/contract/instances.ts';
+import type { UnavailableInstance } from '../../../lib/contract/schemas/rollouts.ts';
+import { type Condition, type Connected, firstOf } from './observation.ts';
+
+/** Of several conditions of one process, the first in this order counts. */
+const ORDER: readonly Condition['state'][] = ['failing', 'held', 'waiting', 'unready', 'switching'];
+
+const inOrder = (conditions: readonly Condition[]): readonly Condition[] =>
+  conditions.toSorted((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state) || (a.name < b.name ? -1 : 1));
+
+/** @param namespace that of the streams. Only a request in it says whether they wait for its candidate */
+export function withConditions(connected: readonly Connected[], conditions: readonly Condition[], namespace: string): readonly Connected[] {
+  if (conditions.length === 0) return connected;
+  const byProcess = new Map<string | undefined, Condition>();
+  for (const one of inOrder(conditions)) {
+    const known = byProcess.get(one.process);
+    if (known === undefined || (known.state === one.state && one.namespace === namespace)) byProcess.set(one.process, one);
+  }
+  return connected.map((one) => (byProcess.has(one.process) ? { ...one, condition: byProcess.get(one.process) } : one));
+}
+
+export function isDown({ condition }: Connected): boolean {
+  return condition?.state === 'failing' || condition?.state === 'unready';
+}
+
+export function isQueued({ condition }: Connected): boolean {
+  return condition?.state === 'waiting' || condition?.state === 'held';
+}
+
+/** Lists each instance once per namespace, for the longest time that it has been unavailable. */
+export function unavailableOf(conditions: readonly Condition[]): UnavailableInstance[] {
+  const listed = new Map<string, UnavailableInstance>();
+  for (const { process, namespace, service, name, state, forMs, failure } of inOrder(conditions)) {
+    if (state === 'waiting' || state === 'held') continue;
+    const key = `${namespace} ${process}`;
+    const known = listed.get(key) ?? { namespace, service, name, state, forMs };
+    listed.set(key, { ...known, forMs: Math.max(known.forMs, forMs), failure: known.failure ?? failure });
+  }
+  return [...listed.values()];
+}
+
+/** Such as "web-2 is down (the HTTP probe returned status 500)". */
+export function downText(down: readonly Connected[]): string {
+  const [first] = down;
+  const { failure, state } = first?.condition ?? {};
+  const since = state === 'failing' && down.length === 1 ? ', independently of this rollout' : '';
+  return `${firstOf(first?.name, down.length)} ${down.length === 1 ? 'is' : 'are'} down${since}${failure === undefined ? '' : ` (${failureText(failure)})`}`;
+}

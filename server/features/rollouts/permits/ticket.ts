@@ -1,0 +1,98 @@
+/**
+ * What the coordinator knows about an instance: a ticket for its latest switch, and another for its latest report of availability.
+ *
+ * | Phase       | Queued | Unavailable | Entered by                                                 |
+ * |-------------|--------|-------------|------------------------------------------------------------|
+ * | `waiting`   | yes    | no          | a request for a permit                                     |
+ * | `held`      | yes    | no          | a request to which a hold applies                          |
+ * | `offered`   | no     | yes         | its turn                                                   |
+ * | `switching` | no     | yes         | a renewal. A failing instance sends one without an offer   |
+ * | `overdue`   | no     | yes         | a renewal after the timeout of its plan                    |
+ * | `down`      | no     | yes         | the report `unready` or `failing`                          |
+ * | `ended`     | no     | no          | any other report. It is kept to recognize late requests    |
+ *
+ * A ticket is removed after 30 s without a request.
+ *
+ * Invariants:
+ * 1. A pool's `queue` has exactly its queued tickets, `unavailable` its unavailable ones, and `canaries` counts its canaries.
+ * 2. A ticket is offered only while fewer instances are unavailable than each of its pools allows.
+ * 3. A ticket is offered only while no hold applies to it.
+ */
+import type { PermitState } from '../../../../lib/contract/restarts.ts';
+import { assert } from '../../../../lib/kernel/assert.ts';
+import { type Ask, type Claim, isAvailability } from './messages.ts';
+
+/** The instances of one service in one namespace. An instance may have two tickets, so the maps count tickets by instance. */
+export interface Pool {
+  readonly key: string;
+  readonly namespace: string;
+  readonly service: string;
+  readonly queue: Set<Ticket>;
+  /** Digests with which an instance has become healthy. */
+  readonly proven: Set<string>;
+  readonly members: Map<string, number>;
+  readonly unavailable: Map<string, number>;
+  /** Holders that try written values which are not proven. */
+  canaries: number;
+}
+
+export interface Place {
+  readonly pool: Pool;
+  claim: Claim;
+  isCanary: boolean;
+}
+
+export interface Ticket {
+  ask: Ask;
+  phase: 'waiting' | 'held' | 'offered' | 'switching' | 'overdue' | 'down' | 'ended';
+  readonly places: readonly Place[];
+  replyTo: readonly [agent: string, id: number];
+  heardMs: number;
+  readonly sinceMs: number;
+  /** When it was offered or became unavailable otherwise. */
+  unavailableMs: number;
+  /** Whether the instance was failing already when it first sent this request. */
+  readonly wasFailing: boolean;
+}
+
+export const isQueued = ({ phase }: Ticket): boolean => phase === 'waiting' || phase === 'held';
+export const isUnavailable = (ticket: Ticket): boolean => ticket.phase !== 'ended' && !isQueued(ticket);
+export const stateOf = ({ phase }: Ticket): PermitState =>
+  phase === 'waiting' || phase === 'held' ? phase : phase === 'ended' || phase === 'down' ? 'none' : 'granted';
+export const availabilityKey = (instance: string): string => `${instance} availability`;
+export const keyOf = ({ instance, status }: Ask): string => (isAvailability(status) ? availabilityKey(instance) : instance);
+export const isSameSwitch = (a: Ask, b: Ask): boolean =>
+  a.values === b.values &&
+  a.service === b.service &&
+  a.claims.length === b.claims.length &&
+  a.claims.every(({ namespace }, at) => namespace === b.claims[at]?.namespace);
+
+/** Adds to a count. A key whose count is 0 is absent. */
+export function add(counts: Map<string, number>, key: string, difference: number): void {
+  const count = (counts.get(key) ?? 0) + difference;
+  assert(count >= 0, () => `the count of ${key} is negative`);
+  if (count === 0) counts.delete(key);
+  else counts.set(key, count);
+}
+
+/** Changes the phase of a ticket, and with it the queues and counts of its pools. @returns whether that may let another one go */
+export function move(ticket: Ticket, phase: Ticket['phase'], nowMs: number): boolean {
+  const { instance, values } = ticket.ask;
+  const [before, wasUnavailable] = [ticket.phase, isUnavailable(ticket)];
+  ticket.phase = phase;
+  const difference = Number(isUnavailable(ticket)) - Number(wasUnavailable);
+  if (difference > 0) ticket.unavailableMs = nowMs;
+  // An overdue canary has had its verdict, so after a release another may try.
+  const isTrying = phase === 'offered' || phase === 'switching';
+  for (const place of ticket.places) {
+    const { pool, claim, isCanary } = place;
+    if (isQueued(ticket)) pool.queue.add(ticket);
+    else pool.queue.delete(ticket);
+    add(pool.unavailable, instance, difference);
+    place.isCanary = isTrying && (wasUnavailable ? isCanary : claim.kind === 'write' && !pool.proven.has(values));
+    pool.canaries += Number(place.isCanary) - Number(isCanary);
+    assert(pool.canaries <= pool.unavailable.size, () => `${pool.key} has a canary without a permit`);
+    assert(pool.unavailable.size <= pool.members.size, () => `${pool.key} counts an instance that it does not know`);
+  }
+  return difference < 0 || (phase === 'overdue' && before !== phase);
+}
