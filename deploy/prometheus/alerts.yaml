@@ -1,4 +1,5 @@
 # Alert rules for Confman, with one scrape job per cluster. Installation: docs/operating/monitoring.md#alerts
+# After a change: cp deploy/prometheus/alerts.yaml deploy/helm/confman
 groups:
   - name: confman
     rules:

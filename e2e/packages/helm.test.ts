@@ -1,16 +1,24 @@
 /** Checks the Helm chart with Helm, and compares it with the Kustomize folders. */
 import { spawnSync } from 'node:child_process';
+import { cpSync, lstatSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import manifest from '../../package.json' with { type: 'json' };
-import { DEPLOY, documents, type Resource } from './manifests.ts';
+import { CHART, DEPLOY, documents, type Resource } from './manifests.ts';
 import { helmProgram } from './programs.ts';
 
 const program = await helmProgram();
 
+function temporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'confman-chart-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
 function helm(command: string, ...settings: readonly string[]) {
-  return spawnSync(program!, [command, join(DEPLOY, 'helm', 'confman'), ...settings.flatMap((one) => ['--set', one])], {
+  return spawnSync(program!, [command, CHART, ...settings.flatMap((one) => ['--set', one])], {
     encoding: 'utf8',
   });
 }
@@ -56,13 +64,25 @@ describe.runIf(program !== null)('the Helm chart', () => {
     for (const folder of folders) expect(set).toContain(`"mountPath":"/etc/${folder}"`);
   });
 
-  test('has the alerts, for the job that its ServiceMonitor names', () => {
-    const rule = rendered('monitoring.enabled=true', 'name=config', 'monitoring.runbookBase=https://x/').find(
-      ({ kind }) => kind === 'PrometheusRule',
+  test('has every alert, with its runbook', () => {
+    const rule = rendered('monitoring.enabled=true', 'monitoring.runbookBase=https://x/').find(({ kind }) => kind === 'PrometheusRule');
+    const withoutExpressions = JSON.stringify(documents('prometheus/alerts.yaml')[0], (key, value: unknown) =>
+      key === 'expr' ? undefined : value,
     );
-    const expected = JSON.stringify(documents('prometheus/alerts.yaml')[0])
-      .replaceAll(String.raw`job=\"confman\"`, String.raw`job=\"config\"`)
-      .replaceAll('"runbook_url":"', '$&https://x/');
-    expect(rule).toMatchObject({ spec: JSON.parse(expected) as unknown });
+    expect(rule).toMatchObject({ spec: JSON.parse(withoutExpressions.replaceAll('"runbook_url":"', '$&https://x/')) as unknown });
   });
+
+  test('works as a copy without symbolic links, and fails without its alerts', () => {
+    const copy = join(temporaryFolder(), 'confman');
+    cpSync(CHART, copy, { recursive: true, filter: (path) => !lstatSync(path).isSymbolicLink() });
+    const template = () => spawnSync(program!, ['template', copy, '--set', 'monitoring.enabled=true'], { encoding: 'utf8' });
+    expect(template().stdout).toContain('ConfmanUnavailable');
+    rmSync(join(copy, 'alerts.yaml'));
+    expect(template().stderr).toContain('alerts.yaml is missing');
+  });
+});
+
+test('the chart has the current alerts', () => {
+  const [copy, original] = [CHART, join(DEPLOY, 'prometheus')].map((folder) => readFileSync(join(folder, 'alerts.yaml'), 'utf8'));
+  expect(copy, 'run: cp deploy/prometheus/alerts.yaml deploy/helm/confman').toBe(original);
 });

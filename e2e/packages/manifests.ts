@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
 
 export const DEPLOY = join(import.meta.dirname, '..', '..', 'deploy');
+export const CHART = join(DEPLOY, 'helm', 'confman');
 
 export interface Resource {
   readonly apiVersion: string;

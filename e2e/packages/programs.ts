@@ -1,6 +1,6 @@
 /** Programs of other makers that tests install from conda-forge. */
 import { join } from 'node:path';
-import { condaForge, ensureTool, type Tool } from '../../scripts/tools.mjs';
+import { condaForge, debian, ensureTool, type Tool } from '../../scripts/tools.mjs';
 
 /** @returns the path of the program; null if it cannot be installed */
 export async function programOf(name: string, version: string, source: Partial<Tool> = {}): Promise<string | null> {
@@ -21,3 +21,7 @@ export async function programOf(name: string, version: string, source: Partial<T
 
 export const helmProgram = async (): Promise<string | null> =>
   programOf('kubernetes-helm', '4.2.0', { title: 'Helm', program: 'helm', variable: 'CONFMAN_TOOL_HELM' });
+
+/** The package of conda-forge lacks promtool. Debian has it in a package of its own, or in that of the server. */
+export const promtoolProgram = async (): Promise<string | null> =>
+  programOf('promtool', 'debian', { ways: () => [...debian('promtool'), ...debian('prometheus')], advice: 'install promtool' });

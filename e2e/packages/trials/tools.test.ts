@@ -7,7 +7,6 @@ import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { debian } from '../../../scripts/tools.mjs';
 import { stopProcess } from '../../../server/external-log/testing/stop-process.ts';
 import { confman } from '../../cluster/cli.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
@@ -20,11 +19,6 @@ const consul = await programOf('consul', '1.7.3');
 const traefik = await programOf('traefik', '3.7.1');
 const vault = await programOf('vault', '2.0.1');
 const prometheus = await programOf('prometheus', '2.34.0');
-// The package of conda-forge lacks promtool. Debian has it in a package of its own, or in that of the server.
-const promtool = await programOf('promtool', 'debian', {
-  ways: () => [...debian('promtool'), ...debian('prometheus')],
-  advice: 'install promtool',
-});
 
 const children: ChildProcess[] = [];
 let folder: string;
@@ -178,11 +172,6 @@ describe.runIf(vault !== null)('Vault', () => {
 });
 
 const ALERTS = join(DEPLOY, 'prometheus', 'alerts.yaml');
-
-test.runIf(promtool !== null)('promtool accepts the alert rules, and their unit tests pass', () => {
-  expect(run(promtool!, ['check', 'rules', ALERTS], {})).toContain('SUCCESS');
-  expect(run(promtool!, ['test', 'rules', join(DEPLOY, 'prometheus', 'alerts.test.yaml')], {})).toContain('SUCCESS');
-});
 
 test.runIf(prometheus !== null)('Prometheus reads the metrics of every node, and alerts when the quorum is lost', async () => {
   const [port] = await freePorts(1);

@@ -19,8 +19,14 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata: { name: {{ $name }}, labels: {{ toJson $labels }} }
-{{- $rules := .Files.Get "alerts.yaml" | replace "job=\"confman\"" (printf "job=%q" $name) | fromYaml }}
+{{- /* alerts.yaml is a copy of deploy/prometheus/alerts.yaml, because Flux drops symbolic links. */}}
+{{- $rules := .Files.Get "alerts.yaml" | required "alerts.yaml is missing from the chart" | fromYaml }}
+{{- /* A rule sees all series of its Prometheus, so each selector is restricted to this release. Aggregations drop labels, so each alert gets both. */}}
+{{- $scoped := printf "${1}{namespace=%q,job=%q}" .Release.Namespace $name }}
 {{- range $rules.groups }}{{ range .rules }}
+{{- $expr := regexReplaceAll `\b(confman_\w+|up)\b` (replace `{job="confman"}` "" .expr) $scoped }}
+{{- $_ := set . "expr" (replace "}{" "," $expr) }}
+{{- $_ := merge .labels (dict "namespace" $.Release.Namespace "job" $name) }}
 {{- $_ := set .annotations "runbook_url" (print $.Values.monitoring.runbookBase .annotations.runbook_url) }}
 {{- end }}{{ end }}
 spec: {{- toYaml $rules | nindent 2 }}
