@@ -3,7 +3,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 
 import { say, WORK_DIR } from './install.mjs';
@@ -108,21 +108,45 @@ export const condaForge = () => (hasCommands('micromamba') ? [installFromConda] 
  * @returns {readonly Way[]}
  */
 export const debian = (name, folder = 'usr/bin') =>
-  hasCommands('apt-get', 'dpkg-deb') ? [async (_tool, home) => unpackFromDebian(name, folder, home)] : [];
+  hasCommands('apt-get', 'dpkg-deb') ? [async (_tool, home) => unpackFromDebian(['download', name], folder, home)] : [];
 
 /**
+ * Returns the way from Debian for a program that needs libraries which this machine may lack. They are unpacked beside it, and a script
+ * takes the program's place to name their folder.
  * @param {string} name
+ * @param {string} folder
+ * @returns {readonly Way[]}
+ */
+export function debianWithLibraries(name, folder) {
+  /** @type {Way} */
+  const way = async ({ program }, home) => {
+    const options = ['-o', `Dir::Cache::archives=${home}`, '-o', 'Debug::NoLocking=true'];
+    const request = [...options, 'install', '--download-only', '--reinstall', '--no-install-recommends', name];
+    const programs = await unpackFromDebian(request, folder, home);
+    if (programs === null) return null;
+    const path = join(programs, program);
+    renameSync(path, `${path}.real`);
+    const libraries = `$(echo "${home}"/root/usr/lib/*-linux-gnu*)`;
+    writeFileSync(path, `#!/bin/sh\nLD_LIBRARY_PATH=${libraries} exec "${path}.real" "$@"\n`, { mode: 0o755 });
+    return programs;
+  };
+  return hasCommands('apt-get', 'dpkg-deb') ? [way] : [];
+}
+
+/**
+ * @param {readonly string[]} request arguments with which apt-get puts packages into `home`
  * @param {string} folder
  * @param {string} home
  */
-async function unpackFromDebian(name, folder, home) {
+async function unpackFromDebian(request, folder, home) {
   mkdirSync(join(home, 'lists', 'partial'), { recursive: true });
   // A new machine has no lists of packages yet. They are downloaded to a folder of this installation, which needs no rights.
   const own = ['-o', `Dir::State::lists=${join(home, 'lists')}`, '-o', `Dir::Cache=${home}`];
-  const download = (/** @type {readonly string[]} */ options) => succeeds('apt-get', ['-qq', ...options, 'download', name], { cwd: home });
+  const download = (/** @type {readonly string[]} */ options) => succeeds('apt-get', ['-qq', ...options, ...request], { cwd: home });
   const isThere = (await download([])) || ((await succeeds('apt-get', ['-qq', ...own, 'update'], { cwd: home })) && (await download(own)));
-  const file = readdirSync(home).find((each) => each.endsWith('.deb'));
-  if (!isThere || file === undefined || !(await succeeds('dpkg-deb', ['-x', file, 'root'], { cwd: home }))) return null;
+  const files = readdirSync(home).filter((each) => each.endsWith('.deb'));
+  if (!isThere || files.length === 0) return null;
+  for (const file of files) if (!(await succeeds('dpkg-deb', ['-x', file, 'root'], { cwd: home }))) return null;
   for (const each of readdirSync(home)) if (each !== 'root') rmSync(join(home, each), { recursive: true });
   return join(home, 'root', folder);
 }

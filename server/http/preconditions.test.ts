@@ -1,7 +1,7 @@
-/** Tests preconditions for changes of policies and access rules. */
+/** Tests conditional reads, and preconditions for changes of policies and access rules. */
 import { describe, expect, test } from 'vitest';
 import type { ApiRequest } from './exchange.ts';
-import { expectedRevision } from './preconditions.ts';
+import { expectedRevision, isUnchanged } from './preconditions.ts';
 
 const of = (headers: ApiRequest['headers']): number | null => expectedRevision({ headers } as ApiRequest);
 
@@ -11,6 +11,7 @@ describe('the revision that a change demands', () => {
     [{ 'if-none-match': '*' }, 0],
     [{ 'if-match': '"3"' }, 3],
     [{ 'if-match': ' 17 ' }, 17],
+    [{ 'if-match': '"3-gzip"' }, 3],
   ])('by %j is %s', (headers, revision) => {
     expect(of(headers)).toBe(revision);
   });
@@ -25,4 +26,15 @@ describe('the revision that a change demands', () => {
   ])('by %j is refused with what would be right', (headers, detail) => {
     expect(() => of(headers)).toThrow(detail);
   });
+});
+
+test.each([
+  ['"abc-gzip"', '"abc"', true],
+  ['"x", W/"abc-br"', '"abc"', true],
+  ['"abc-br"', '"abc-br"', true],
+  ['"abc-br-gzip"', '"abc-br"', true],
+  ['"abc"', '"abc-br"', false],
+  ['"abd-gzip"', '"abc"', false],
+])('after compression by a proxy, %s matches %s: %s', (known, tag, expected) => {
+  expect(isUnchanged(known, tag)).toBe(expected);
 });

@@ -11,6 +11,9 @@ export function entityTag(version: string, bare: boolean): string {
   return bare ? `"${version};text"` : `"${version}"`;
 }
 
+/** Apache appends these to the entity tag of a response that it compresses. */
+const CODING_SUFFIX = /-(?:gzip|br)(?="?$)/;
+
 function invalid(parameter: string, detail: string): ServiceError {
   return new ServiceError('invalid-parameter', `${parameter}: ${detail}`, { errors: [{ parameter, detail }] });
 }
@@ -32,7 +35,7 @@ function demandOf({ headers }: ApiRequest, example: string): Demand {
   const [, quoted, bare] = /^(?:"([^"]*)"|([^"*,\s]+))$/.exec(ifMatch.trim()) ?? [];
   const tag = quoted ?? bare;
   if (tag === undefined) throw invalid('If-Match', `name one version as its ETag gave it, in double quotes, for example ${example}`);
-  return { kind: 'tag', tag };
+  return { kind: 'tag', tag: tag.replace(CODING_SUFFIX, '') };
 }
 
 /** Precondition of a write on an entry. */
@@ -59,7 +62,8 @@ export function isUnchanged(ifNoneMatch: string | undefined, tag: string): boole
   if (ifNoneMatch === undefined) return false;
   if (ifNoneMatch === tag) return true;
   return ifNoneMatch.split(',').some((candidate) => {
-    const trimmed = candidate.trim();
-    return trimmed === '*' || (trimmed.startsWith('W/') ? trimmed.slice(2) : trimmed) === tag;
+    const strong = candidate.trim().replace(/^W\/(?=")/, '');
+    // A digest can itself end like such a suffix.
+    return strong === '*' || strong === tag || strong.replace(CODING_SUFFIX, '') === tag;
   });
 }

@@ -88,7 +88,7 @@ export const resolvedRoute = route<ResolvedQuery>({
   isLongPoll: true,
   summary: 'Get all values as one document',
   description:
-    'With inherited values. Each layer is at one version, and has up to 64 MiB. With `If-None-Match` and `Prefer: wait=60` it is a long poll, which returns at the next change.',
+    'With inherited values. Each layer is at one version, and has up to 64 MiB. With `If-None-Match` and `Prefer: wait=50` it is a long poll, which returns at the next change.',
   query: ResolvedQuery,
   headers: {
     'If-None-Match': '304 when the document is unchanged',
