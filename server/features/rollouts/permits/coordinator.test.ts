@@ -214,3 +214,11 @@ test('an instance that was failing before does not hold back a rollback', () => 
   for (const status of ['switching', 'failed'] as const) fleet.say([0], status, { values: 'new', claims: [claim('rollback')] });
   expect(fleet.coordinator.holds).toEqual([]);
 });
+
+test('a start from before the candidate does not vouch for the return from it', () => {
+  const fleet = new Fleet('rollback', 3, GRACE_MS);
+  fleet.say([0], 'proven', { claims: [claim('unchanged')] });
+  fleet.say([0], 'switching', { values: 'candidate', claims: [claim('candidate')] });
+  fleet.say([0], 'failed', { values: 'new', claims: [claim('rollback')] });
+  expect(fleet.causes).toEqual(['web-0 failed']);
+});

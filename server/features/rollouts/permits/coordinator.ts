@@ -143,6 +143,8 @@ export class Coordinator {
       if (ticket.phase !== 'offered' || this.#holdsOf(ticket).length > 0) this.#consider(ticket);
     } else if (status === 'switching') {
       if (ticket.phase !== 'overdue') this.#move(ticket, 'switching');
+      // What worked before a candidate says nothing about the return from it.
+      for (const { pool, claim } of ticket.places) if (claim.kind === 'candidate') pool.proven.clear();
     } else if (status === 'unready' || status === 'failing') this.#move(ticket, 'down');
     else if (status === 'healthy' || status === 'proven') this.#prove(ticket);
     return stateOf(ticket);
