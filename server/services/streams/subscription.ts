@@ -1,5 +1,6 @@
 /** One stream of changes. It catches up from the state, gets its events from the dispatcher, and catches up again whenever it is released. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { assert } from '../../../lib/kernel/assert.ts';
 import type { WatchCommand } from '../../state/watch-types.ts';
 import type { Call } from '../call.ts';
 import type { Services } from '../context.ts';
@@ -48,6 +49,21 @@ export class StreamOutdated extends Error {
   override readonly name = 'StreamOutdated';
 }
 
+/**
+ * Who sends a stream's changes, and how far the stream reads by itself:
+ *
+ *     opening      nobody, until `run`
+ *     replaying    the stream, up to the end of every group. Then its offers, and a bookmark that tells a watch that it has caught up
+ *     catching-up  the stream, up to the dispatcher's position. Then its offers
+ *     joined       the dispatcher, until it releases the stream to `catching-up`
+ *
+ * Invariants:
+ *
+ * 1. Changes have one sender at a time. Otherwise they would be repeated or reordered.
+ * 2. A stream replays once, and leaves that state only when its feed knows where it starts.
+ * 3. A stream joins only with nothing left to read, and with no `wake` since it asked for its offers: the dispatcher would send neither.
+ * 4. While a stream is joined, its feed stays at the position at which it joined. That position decides which changes it skips.
+ */
 export class Subscription implements Member {
   readonly feed: ChangeFeed;
   readonly #services: Services;
@@ -58,8 +74,12 @@ export class Subscription implements Member {
   readonly #access: Access;
   readonly #isOutdated: SubscriptionOptions['isOutdated'];
   #filter: Filter;
+  #state: 'opening' | 'replaying' | 'catching-up' | 'joined' = 'opening';
+  /** The position of the feed when the stream joined last. */
+  #joinedAt: StreamPosition | null = null;
   /** Whether the feed may have read changes that the dispatcher has yet to deliver. */
   #isAhead = false;
+  /** Whether the offers may have changed since the stream asked for them. */
   #isWoken = false;
   #ordered: OrderedEvents | null = null;
   #resume: ((failure?: Error) => void) | null = null;
@@ -100,9 +120,10 @@ export class Subscription implements Member {
 
   /** Sends changes until the client leaves, loses access, or the history no longer reaches back. */
   async run(ordered: OrderedEvents | null = null): Promise<void> {
-    this.#ordered = ordered;
-    for (let isFirst = true; !this.#sink.isClosed; isFirst = false) {
-      const failure = await this.#follow(isFirst, ordered);
+    assert(this.#state === 'opening', 'stream: it runs only once');
+    [this.#state, this.#ordered] = ['replaying', ordered];
+    while (!this.#sink.isClosed) {
+      const failure = await this.#follow(ordered);
       if (failure !== undefined) throw failure;
     }
   }
@@ -114,9 +135,11 @@ export class Subscription implements Member {
   }
 
   /** Catches up and joins. Resolves when the stream is released. */
-  async #follow(isFirst: boolean, ordered: OrderedEvents | null): Promise<Error | undefined> {
+  async #follow(ordered: OrderedEvents | null): Promise<Error | undefined> {
     const { dispatcher } = this.#services;
-    for (let toEnd = isFirst; ;) {
+    for (;;) {
+      assert(this.#state !== 'joined', 'stream: it reads while the dispatcher sends to it');
+      const toEnd = this.#state === 'replaying';
       await dispatcher.ready();
       await dispatcher.unreadable.require(this.feed.groups);
       await this.#sink.flushed();
@@ -136,9 +159,11 @@ export class Subscription implements Member {
       // Clients take the second bookmark as the sign that they have caught up.
       if (toEnd && hasBegun && this.#kind === 'watch' && this.#authorize() !== 'ended')
         this.#write(dispatcher.bookmarks.of(this.feed.position, this.#filter, this.feed.groups, false));
-      toEnd &&= !hasBegun;
+      if (hasBegun) this.#state = 'catching-up';
+      // A wider scope or a new offer needs another round.
       if (this.#authorize() !== 'same' || this.#isWoken) continue;
       if (hasBegun && dispatcher.join(this, this.#sentFilter(), this.feed)) return this.#untilReleased();
+      // Neither side has moved, so the stream waits for the registry or a replica.
       if (this.feed.position === from && dispatcher.position === shared) await sleep(RETRY_MS);
     }
   }
@@ -148,7 +173,10 @@ export class Subscription implements Member {
   }
 
   #untilReleased(): Promise<Error | undefined> {
-    this.#isAhead = true;
+    assert(this.#state === 'catching-up', 'stream: it joins before its replay has ended');
+    assert(!this.feed.behind, 'stream: it joins with changes left to read');
+    assert(!this.#isWoken, 'stream: it joins with outdated offers');
+    [this.#state, this.#joinedAt, this.#isAhead] = ['joined', this.feed.position, true];
     return new Promise((resolve) => {
       this.#resume = resolve;
     });
@@ -181,6 +209,7 @@ export class Subscription implements Member {
   }
 
   deliver(delivery: Delivery, position: StreamPosition): number | null {
+    this.#assertJoined();
     if (this.#sink.isBusy || this.#authorize() !== 'same' || this.#isOutdated?.() === true) return null;
     this.#isAhead &&= !position.covers(this.feed.position);
     const ahead = this.#isAhead ? this.feed : null;
@@ -191,6 +220,7 @@ export class Subscription implements Member {
   }
 
   check(isBookmarkDue: boolean, position: StreamPosition): number | null {
+    this.#assertJoined();
     const fault = this.#services.dispatcher.unreadable.faultOf(this.feed.groups);
     if (fault !== null) throw fault;
     if (this.#authorize() !== 'same' || this.#isOutdated?.() === true) return null;
@@ -207,8 +237,15 @@ export class Subscription implements Member {
   }
 
   released(position: StreamPosition, failure?: Error): void {
+    this.#state = 'catching-up';
     this.feed.advanceTo(position);
     this.#resume?.(failure);
+  }
+
+  /** The dispatcher ends only this stream if this throws. */
+  #assertJoined(): void {
+    assert(this.#state === 'joined', 'stream: the dispatcher sends to it while it reads by itself');
+    assert(this.feed.position === this.#joinedAt, 'stream: its feed has moved while it was joined');
   }
 
   #requireCurrent(): void {
