@@ -23,10 +23,12 @@ export interface Evidence {
   readonly failing: Failure | null;
   /** The failure that has been judged, until the program recovers. */
   readonly failed: Failure | null;
+  /** Set while a load has taken too long, and may still succeed. */
+  readonly overdue: Failure | null;
 }
 
 export function noEvidence(nowMs: number): Evidence {
-  return { sinceMs: nowMs, uptimeAtMs: null, isProven: false, hasPassed: false, failing: null, failed: null };
+  return { sinceMs: nowMs, uptimeAtMs: null, isProven: false, hasPassed: false, failing: null, failed: null, overdue: null };
 }
 
 export function loaded(evidence: Evidence, nowMs: number, { minUptimeMs }: EvidenceOptions): Evidence {
@@ -39,9 +41,13 @@ export function checked(evidence: Evidence, { cause }: Health<Failure>, nowMs: n
   return { ...evidence, isProven, hasPassed: true, failing: null, failed: null };
 }
 
+export function failureIn({ overdue, failing, failed }: Evidence): Failure | null {
+  return overdue ?? failing ?? failed;
+}
+
 /** Whether the program does not serve, so that a switch takes nothing down. */
-export function isDown({ failed, failing, hasPassed }: Evidence): boolean {
-  return failed !== null || (failing !== null && !hasPassed);
+export function isDown({ failed, overdue, failing, hasPassed }: Evidence): boolean {
+  return failed !== null || overdue !== null || (failing !== null && !hasPassed);
 }
 
 /** Passes from the start until the first pass of the health check, for a bounded time, and then follows the check. */

@@ -1,8 +1,8 @@
-/** Tests the state machines of `run` and `render` on virtual time. */
+/** Tests the machine of an instance on virtual time. */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { debounce, settledAtMs } from './debounce.ts';
-import { candidate, type Setup, status500, wanted, World } from '../testing/instance-world.ts';
+import { candidate, healthy, status500, wanted, World } from '../testing/instance-world.ts';
 import type { Failure } from '../../contract/instances.ts';
 
 describe('settling', () => {
@@ -13,14 +13,6 @@ describe('settling', () => {
     expect(settledAtMs(settling, { settleMs: 100, splayMs: 50 })).toBe(425);
   });
 });
-
-/** A program with a health check, whose values 1 have been accepted. */
-function healthy(setup: Setup = {}): World {
-  const world = new World(wanted(1), { checked: true, minUptimeMs: 10_000, ...setup });
-  world.check(null, null);
-  expect(world.take()).toEqual(['accept 1']);
-  return world;
-}
 
 describe('the supervisor', () => {
   test('restarts once for changes that come in a row, and not for one that was taken back', () => {
@@ -121,7 +113,7 @@ describe('the supervisor', () => {
           world.passTo(world.now + 20_000);
           if (world.state.phase === 'stopping') world.gone();
         }
-        expect(world.state).toMatchObject({ phase: 'running', has: wanted(last) });
+        expect(world.state).toMatchObject({ phase: 'running', current: wanted(last) });
       }),
       { numRuns: 300 },
     );
@@ -212,128 +204,6 @@ describe('evidence', () => {
   });
 });
 
-describe('permits', () => {
-  test('a healthy program waits for its permit, and keeps it until the values are proven', () => {
-    const world = healthy({ paced: true });
-    world.change(wanted(2));
-    world.check(null, null);
-    expect(world.take()).toEqual(['ask 2']);
-    world.event({ type: 'permitted' });
-    world.gone();
-    world.check(null);
-    expect(world.take()).toEqual(['stop', 'start 2']);
-    world.check(null);
-    expect(world.take()).toEqual(['release', 'accept 2']);
-  });
-
-  test('a request follows newer values, and ends when the change is taken back', () => {
-    const world = healthy({ paced: true });
-    for (const number of [2, 3, 1]) world.change(wanted(number));
-    world.event({ type: 'permitted' });
-    expect(world.take()).toEqual(['ask 2', 'ask 3', 'cancel', 'accept 1']);
-  });
-
-  test('a rollback returns its permit at the first pass', () => {
-    const world = healthy({ paced: true });
-    for (const values of [candidate(wanted(2), wanted(1)), wanted(1)]) {
-      world.check(null, null);
-      world.take();
-      world.change(values);
-      world.event({ type: 'permitted' });
-      world.gone();
-    }
-    world.check(null);
-    expect(world.take()).toEqual(['ask 1', 'stop', 'start 1', 'release']);
-  });
-
-  test('a rollback by a reload keeps its permit for the minimum uptime', () => {
-    const world = healthy({ paced: true, starts: false, reloads: true });
-    for (const values of [candidate(wanted(1, 'b'), wanted(1)), wanted(1)]) {
-      world.check(null, null);
-      world.take();
-      world.change(values);
-      world.event({ type: 'permitted' });
-    }
-    world.check(null);
-    expect(world.take()).toEqual(['ask 1', 'reload 1']);
-    world.check(null);
-    expect(world.take()).toEqual(['release', 'accept 1']);
-  });
-
-  test('a rejection returns to what ran before, and asks again for the values that it has skipped', () => {
-    const world = healthy({ paced: true });
-    world.change(wanted(2));
-    world.change(candidate(wanted(3), wanted(2)));
-    world.event({ type: 'permitted' });
-    world.gone();
-    world.take();
-    world.exit(1);
-    world.gone();
-    world.check(null, null);
-    expect(world.take()).toEqual(['reject 3 program', 'stop', 'ask 1 at once', 'start 1', 'release', 'accept 1', 'ask 2']);
-  });
-
-  test('a shutdown while last known good values start is no failure', () => {
-    const world = healthy();
-    world.change(candidate(wanted(2), wanted(1)));
-    world.check(null, null);
-    world.change(wanted(1));
-    world.check(status500);
-    world.take();
-    world.event({ type: 'told-to-end' });
-    expect(world.take()).toEqual([]);
-  });
-
-  test('a program that was failing before a candidate tries it without rejecting it, and reports its availability', () => {
-    const world = new World(wanted(1), { checked: true, minUptimeMs: 0, limitsCandidates: true, startupMs: 5000, reported: true });
-    world.check(null, status500, status500, status500);
-    expect(world.take()).toEqual(['accept 1', 'proven 1', 'availability 1 unready', 'availability 1 failing', 'failed http-probe']);
-    world.change(candidate(wanted(2), wanted(1)));
-    world.check(status500, status500, status500, status500);
-    expect(world.take()).toEqual(['stop', 'start 2']);
-    world.check(null);
-    expect(world.take()).toEqual(['availability 2 ready', 'accept 2']);
-  });
-
-  test('a program that recovers says so, unless it has fallen back', () => {
-    for (const fallback of [false, true]) {
-      const world = healthy({ paced: true, fallback });
-      world.change(wanted(2));
-      world.event({ type: 'permitted' });
-      world.gone();
-      world.check(null, status500, status500, status500);
-      world.change();
-      world.check(null, null);
-      expect(world.take().slice(3)).toEqual(
-        fallback
-          ? ['failed http-probe', 'stop', 'start 1 as fallback', 'accept 1 as fallback']
-          : ['failed http-probe', 'recovered', 'accept 2'],
-      );
-    }
-  });
-
-  test.for(['has its permit', 'is failing'])('changes that never stop do not keep a program from restarting that %s', (condition) => {
-    const world = healthy({ paced: true });
-    if (condition === 'is failing') world.check(status500, status500, status500);
-    else world.change(wanted(2));
-    for (let number = 3; number < 20; number++) {
-      world.want(wanted(number));
-      world.passTo(world.now + 100);
-      world.event({ type: 'permitted' });
-    }
-    expect(world.take()).toContain('stop');
-  });
-
-  test('a program that fails while it waits goes ahead', () => {
-    const world = healthy({ paced: true });
-    world.change(wanted(2));
-    world.check(status500, status500);
-    expect(world.take()).toEqual(['ask 2']);
-    world.check(status500);
-    expect(world.take()).toEqual(['failed http-probe', 'ask 2 at once', 'stop']);
-  });
-});
-
 describe('fallback', () => {
   const fallenBack = (): World => {
     const world = healthy({ fallback: true });
@@ -379,7 +249,7 @@ describe('fallback', () => {
 
   test('begins at once if an earlier process has failed', () => {
     const world = new World(wanted(2), { fallback: true, good: wanted(1), failure: status500 });
-    expect(world.state.has).toEqual(wanted(1));
+    expect(world.state.current).toEqual(wanted(1));
   });
 
   test('reloads what was reloaded, and restarts what was started', () => {
@@ -416,7 +286,7 @@ test('whatever fails when, one program ends up with the last values, accepted, a
       if (world.state.phase === 'ended') return;
       world.want(wanted(9, '9'));
       for (let turn = 0; turn < 5; turn++) for (const type of ['wait', 'grant', 'gone', 'pass']) act(type, 3);
-      expect(world.state).toMatchObject({ has: wanted(9, '9'), isAccepted: true, permit: null, bad: null });
+      expect(world.state).toMatchObject({ current: wanted(9, '9'), isAccepted: true, permit: null, knownBad: null });
       // The variables of a candidate never outlast it.
       expect(['0', '1', '2', '3', '9']).toContain(world.state.environment);
     }),

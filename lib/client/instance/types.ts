@@ -15,6 +15,16 @@ export interface SupervisorOptions extends DebounceOptions, EvidenceOptions {
   readonly limitsCandidates: boolean;
   /** Whether the program returns to the last known good values when published ones fail. */
   readonly fallback: boolean;
+  /** Whether the program is switched without permits. */
+  readonly unpaced?: boolean;
+  /** Whether a load lasts until `load-ended`, and later values wait for that. Otherwise they supersede it. */
+  readonly awaitsLoads?: boolean;
+  /** Whether the results of checks outlast a write: all of those of a candidate, and the failures of published values that never passed. */
+  readonly keepsChecks?: boolean;
+  /** Whether a fallback lasts even if the last known good values fail too. Otherwise the published ones are retried after that. */
+  readonly keepsFallback?: boolean;
+  /** Time after an acceptance in which a failed check takes it back. `minUptimeMs` delays the acceptance instead. */
+  readonly probationMs?: number;
 }
 
 /** Settings in the form in which a program gets them. Equal texts mean equal settings. */
@@ -26,6 +36,8 @@ export interface Wanted {
   readonly candidate?: Candidate<this> | undefined;
   /** Why these settings take the place of newer published ones, which cannot be given to a program. */
   readonly replaces?: Failure | undefined;
+  /** Compares the settings themselves, if different texts can stand for equal ones. */
+  equals?(other: this): boolean;
 }
 
 export interface Candidate<W> {
@@ -43,21 +55,28 @@ export interface Outage {
 export interface Supervisor<W extends Wanted> {
   readonly phase: 'running' | 'stopping' | 'ended';
   /** Settings that the program has now. */
-  readonly has: W;
+  readonly current: W;
   /** The environment with which the program was started; null before that. */
   readonly environment: string | null;
   /** Whether `environment` must not outlast the candidate or the failed values that it came from. */
   readonly isEnvironmentOnTrial: boolean;
+  /** Whether a load is being awaited. */
+  readonly isLoading: boolean;
   readonly evidence: Evidence;
-  /** Whether `has` was accepted. */
+  /** The failed checks of published settings that have never passed, if they count for the next ones. */
+  readonly unproven: Health<Failure> | null;
+  /** Whether `current` was accepted. */
   readonly isAccepted: boolean;
-  /** Whether `has` was reported as failed, and has not worked since. */
+  /** Whether `current` was reported as failed, and has not worked since. */
   readonly isBlamed: boolean;
-  readonly latest: W;
+  /** The newest settings from the cluster. */
+  readonly offered: W;
   /** The last published settings that have worked. */
-  readonly good: W | null;
-  /** Published settings that have failed, and for which `good` stands in. */
-  readonly bad: { readonly wanted: Wanted; readonly failure: Failure; readonly isInDoubt: boolean } | null;
+  readonly lastKnownGood: W | null;
+  /** The settings that were accepted last. If they fail before `endMs`, `previous` is last known good again. */
+  readonly probation: { readonly values: W; readonly previous: W; readonly endMs: number } | null;
+  /** Published settings that have failed, and for which `lastKnownGood` stands in. They are in doubt if that has failed too. */
+  readonly knownBad: { readonly wanted: Wanted; readonly failure: Failure; readonly isInDoubt: boolean } | null;
   /**
    * What the program ran before a candidate, if it has thereby skipped published values. Those may be held back, so a rejection returns it
    * here, and it then asks for their permit.
@@ -67,8 +86,8 @@ export interface Supervisor<W extends Wanted> {
   readonly outage: Outage | null;
   /** Whether any values have worked in this process. */
   readonly hasWorked: boolean;
-  /** The restart permit, and the settings that it is for. */
-  readonly permit: { readonly wanted: W; readonly state: 'asked' | 'granted' | 'used' } | null;
+  /** The restart permit, and the settings that it is for. Until `keptUntilMs`, a write does not replace the request. */
+  readonly permit: { readonly wanted: W; readonly state: 'asked' | 'granted' | 'used'; readonly keptUntilMs?: number | undefined } | null;
   readonly settling: Debounce | null;
   /** Time at which the remaining processes of the old program are killed. */
   readonly killAtMs: number | null;
@@ -91,15 +110,31 @@ export type SupervisorEvent<W extends Wanted> =
   | { readonly type: 'not-loaded'; readonly failure: Failure }
   /** The program has to get its files again, at once. */
   | { readonly type: 'outdated' }
+  /** An earlier load has finished late, so the program has to get its current values again. */
+  | { readonly type: 'overwritten' }
+  /** An awaited load has finished, or is `overdue` and no longer awaited. Other events say whether it has worked. */
+  | { readonly type: 'load-ended'; readonly overdue: Failure | null }
   | { readonly type: 'checked'; readonly health: Health<Failure> }
-  | { readonly type: 'told-to-end' }
+  /** The program has checked itself. That is no verdict on its values. */
+  | { readonly type: 'reported'; readonly failure: Failure | null }
+  /** A program without a health check says that its current values work, or that earlier published ones did. */
+  | { readonly type: 'worked'; readonly values: W; readonly isCurrent: boolean }
+  /** The program says that its candidate does not work. */
+  | { readonly type: 'declined'; readonly failure: Failure }
+  /** `failure` is set if the program says that it ends because it has failed. */
+  | { readonly type: 'told-to-end'; readonly failure?: Failure | undefined }
+  /** The program has left rollouts, and goes on following published values. */
+  | { readonly type: 'stays' }
   | { readonly type: 'last-check'; readonly failure: Failure | null }
   /** The program itself has ended. Processes that it has started may still run. */
   | { readonly type: 'ended'; readonly status: number; readonly failure: Failure }
   /** No process of the program runs any more. This comes only after `stop` or `drain`, and after `ended`. */
   | { readonly type: 'gone' };
 
-export type SupervisorEffect<W extends Wanted> =
+export type SupervisorEffect<W extends Wanted> = PermitEffect<W> | ProgramEffect<W>;
+
+/** What `runner.ts` carries out for every driver. */
+export type PermitEffect<W extends Wanted> =
   /** Ask for a restart permit, in place of an earlier request. A `failing` program goes ahead without it. */
   | { readonly type: 'ask'; readonly from: W; readonly to: W; readonly failing: boolean }
   /** Return the permit, because the program works with its new values. */
@@ -111,13 +146,21 @@ export type SupervisorEffect<W extends Wanted> =
   /** Tell the cluster that the program does not serve, or with null that it does again. */
   | { readonly type: 'availability'; readonly wanted: W; readonly outage: Outage | null }
   /** The values of the first start have worked. No permit has told the cluster so. */
-  | { readonly type: 'proven'; readonly wanted: W }
+  | { readonly type: 'proven'; readonly wanted: W };
+
+export type ProgramEffect<W extends Wanted> =
   /** Give up a candidate at a shutdown without a verdict, because the failure may have another cause. */
   | { readonly type: 'abandon'; readonly wanted: W; readonly failure: Failure }
   /** Write the files, and then start or reload the program. `isNew` values are published, and differ from the last known good ones. */
-  | { readonly type: 'start' | 'reload'; readonly wanted: W; readonly isNew: boolean; readonly fallback: Failure | null }
-  /** Run the health check until the next `stop`, `reload` or `leave`. */
-  | { readonly type: 'check' }
+  | {
+      readonly type: 'start' | 'reload';
+      readonly wanted: W;
+      readonly isNew: boolean;
+      readonly fallback: Failure | null;
+      readonly keepsChecks: boolean;
+    }
+  /** Run the health check until the next `stop`, `leave`, or `reload` without `keepsChecks`. Its results add to `resumes`. */
+  | { readonly type: 'check'; readonly resumes: Health<Failure> | null }
   /** Run the health check once, and report `last-check`. */
   | { readonly type: 'last-check' }
   /** Take no further part in rollouts, and pass the shutdown on to the program. */
@@ -128,6 +171,8 @@ export type SupervisorEffect<W extends Wanted> =
   | { readonly type: 'drain' }
   /** The program works with these values. With `fallback`, they stand in for published ones that have failed for that reason. */
   | { readonly type: 'accept'; readonly wanted: W; readonly fallback: Failure | null }
+  /** An acceptance is taken back, so these values are last known good again. */
+  | { readonly type: 'revoke'; readonly wanted: W }
   /** The program has failed with a candidate. */
   | { readonly type: 'reject'; readonly wanted: W; readonly failure: Failure }
   /** The program has failed with published values. This ends its permit. */

@@ -1,4 +1,5 @@
-/** The supervisor of `run` and `render` on virtual time. */
+/** The machine of an instance on virtual time. */
+import { expect } from 'vitest';
 import { type Health, afterCheck, beginHealth } from '../instance/health.ts';
 import { isLive } from '../instance/evidence.ts';
 import { begin, dueAtMs, step } from '../instance/machine.ts';
@@ -24,7 +25,7 @@ export const candidate = (values: Wanted, published: Wanted, needsStart = false)
 });
 export const status500: Failure = { source: 'http-probe', status: 500 };
 
-export interface Setup extends Partial<SupervisorOptions> {
+interface Setup extends Partial<SupervisorOptions> {
   /** Whether permits are logged, and granted only by the test. */
   readonly paced?: boolean;
   /** Whether the reports of its availability are logged. */
@@ -126,4 +127,12 @@ export class World {
     this.passTo(this.now + 250);
     if (this.state.phase === 'stopping') this.gone();
   }
+}
+
+/** A program with a health check, whose values 1 have been accepted. */
+export function healthy(setup: Setup = {}): World {
+  const world = new World(wanted(1), { checked: true, minUptimeMs: 10_000, ...setup });
+  world.check(null, null);
+  expect(world.take()).toEqual(['accept 1']);
+  return world;
 }

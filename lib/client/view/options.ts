@@ -2,6 +2,7 @@
 import { SERVICE_NAME } from '../../contract/instances.ts';
 import type { RejectionReason } from '../../contract/rollouts.ts';
 import { ConfmanError } from '../errors.ts';
+import type { SupervisorOptions } from '../instance/types.ts';
 import type { ReadOptions } from '../types.ts';
 import type { IdentityOptions } from './identity.ts';
 import type { SourceOptions } from './source.ts';
@@ -55,6 +56,33 @@ export function checkOptions(options: SubscribeOptions): void {
     if (ms !== undefined && ms !== Infinity && !(typeof ms === 'number' && ms > 0 && ms <= timerMsMax))
       throw new ConfmanError('invalid-options', `${name}: expected milliseconds from 1 to ${timerMsMax}, or Infinity`);
   }
+}
+
+/** The behaviour of the instance's machine that these options ask for. */
+export function machineOptions(options: SubscribeOptions): SupervisorOptions {
+  const { apply, healthy, startupTimeoutMs, fallback } = options;
+  const startupMs = startupTimeoutMs ?? 30_000;
+  return {
+    starts: false,
+    reloads: true,
+    settleMs: 0,
+    splayMs: 0,
+    graceMs: 0,
+    minUptimeMs: 0,
+    checked: healthy !== undefined,
+    startupMs,
+    limitsCandidates: startupTimeoutMs !== undefined,
+    fallback: fallback === true,
+    unpaced: !isPaced(options),
+    awaitsLoads: apply !== undefined,
+    keepsChecks: true,
+    keepsFallback: true,
+    probationMs: startupMs,
+  };
+}
+
+export function isPaced(options: SubscribeOptions): boolean {
+  return isInstance(options) && (options.paced ?? options.autoAccept !== false);
 }
 
 export function isInstance({ apply, rollouts, prefix = '' }: SubscribeOptions): boolean {

@@ -6,9 +6,12 @@ viewFixture();
 
 describe('pacing', () => {
   test('makes no request for a write that is not paced, and applies it before its token is reached', async () => {
-    const view = await open();
+    const view = await open({ healthy });
+    node.availabilities.length = 0;
     const reached = view.atLeast(node.write('new')).then(() => applied.at(-1));
-    expect([await reached, node.permits]).toEqual(['new', []]);
+    expect(await reached).toBe('new');
+    await pass(10_000);
+    expect([node.permits, node.availabilities]).toEqual([[], []]);
   });
 
   test('delays only apply, and returns the permit after a passed check', async () => {
@@ -52,7 +55,7 @@ describe('pacing', () => {
     expect(applied.at(-1)).toBe('good');
   });
 
-  test('holds values back through a single failed check, and while the view leaves', async () => {
+  test.each([false, true])('holds values back through a single failed check, and while the view leaves with failed: %s', async (failed) => {
     const results: boolean[] = [];
     const view = await open({ healthy: () => results.shift() });
     node.permit = 'held';
@@ -60,7 +63,7 @@ describe('pacing', () => {
     results.push(false);
     await pass(20_000);
     expect([results, applied]).toEqual([[], ['good']]);
-    await view.leave();
+    await view.leave({ failed });
     await pass(5000);
     expect(applied).toEqual(['good']);
   });

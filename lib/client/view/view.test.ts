@@ -32,6 +32,7 @@ describe('an instance', () => {
     const column = (name: string): unknown[] => node.watches.map((headers) => headers[`x-confman-${name}`]);
     expect(column('service')).toEqual(['web', undefined, undefined, undefined]);
     expect(column('traits')).toEqual(['canary,health-check', 'health-check', 'none', undefined]);
+    expect(column('process').map((id) => typeof id)).toEqual(['string', 'string', 'string', 'undefined']);
     expect(column('instance').map((id, _, all) => all.indexOf(id))).toEqual([0, 0, 2, 3]);
   });
 
@@ -97,8 +98,9 @@ describe('a candidate', () => {
     expect(applied).toEqual(['good', 'new', 'good']);
   });
 
-  test('is rejected after startupTimeoutMs without a pass', async () => {
+  test.each(['new', 'bad'])('is rejected after startupTimeoutMs without a pass, also after the write of %s', async (before) => {
     await open({ healthy, startupTimeoutMs: 20_000 });
+    await write(before);
     await offer('sick', 19_000);
     expect(statuses()).not.toContain('rejected');
     await pass(2000);
@@ -106,8 +108,9 @@ describe('a candidate', () => {
   });
 
   test.each([
-    ['close', 'sick', false, { status: 'rejected', reason: 'unhealthy', failure: { source: 'health-function' } }],
-    ['leave', 'sick', false, { status: 'rejected', reason: 'unhealthy', failure: { source: 'health-function' } }],
+    ['close', 'sick', false, { status: 'left', failure: { source: 'health-function' } }],
+    ['leave', 'sick', false, { status: 'left', failure: { source: 'health-function' } }],
+    ['close', 'sick', true, { status: 'rejected', reason: 'unhealthy', failure: { source: 'health-function' } }],
     ['close', 'new', true, { status: 'rejected', reason: 'unhealthy', failure: { source: 'program' } }],
     ['leave', 'new', true, { status: 'rejected', reason: 'unhealthy', failure: { source: 'program' } }],
     ['close', 'new', false, { status: 'left' }],
@@ -118,6 +121,14 @@ describe('a candidate', () => {
     await view[method]({ failed });
     await pass();
     expect(lastOnRollout()).toMatchObject(report);
+  });
+
+  test.each(['close', 'leave'] as const)('that has not passed within the startup timeout is rejected by %s', async (method) => {
+    const view = await open({ healthy });
+    await offer('sick', 31_000);
+    await view[method]();
+    await pass();
+    expect(lastOnRollout()).toMatchObject({ status: 'rejected', reason: 'unhealthy', failure: { source: 'health-function' } });
   });
 
   test.each([
@@ -199,6 +210,21 @@ describe('last known good', () => {
     await write('new');
     view.close({ failed: true });
     expect(saved()).toBe('good');
+  });
+
+  test('stays taken back after a program has left with a failure', async () => {
+    const view = await open({ healthy });
+    await write('new');
+    await view.leave({ failed: true });
+    await pass(10_000);
+    expect(saved()).toBe('good');
+  });
+
+  test('is not taken back while it stands in for failed values', async () => {
+    await open({ fallback: true, healthy: () => !applied.includes('bad') });
+    await write('new');
+    await write('bad', 10_000);
+    expect([applied, saved()]).toEqual([['good', 'new', 'bad', 'new'], 'new']);
   });
 });
 

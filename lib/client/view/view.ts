@@ -4,16 +4,17 @@ import type { RejectionReason } from '../../contract/rollouts.ts';
 import { type LinkedSignal, linkedSignal, onAbort } from '../../kernel/on-abort.ts';
 import { ConfmanError } from '../errors.ts';
 import type { Exchange, Subscription } from '../exchange.ts';
+import { Permits, type WaitReason } from '../permits.ts';
 import type { FullEntry } from '../resources/config.ts';
 import type { Conversion, ValueSchema } from '../typed-value.ts';
 import type { CallOptions, CloseOptions } from '../types.ts';
-import { Acceptance } from './acceptance.ts';
-import { Fallback } from './fallback.ts';
+import { ViewDriver } from './driver.ts';
 import { includes } from './freshness.ts';
 import { Layers } from './layers.ts';
 import { completeUpTo } from './merge.ts';
-import { type SubscribeOptions, checkOptions } from './options.ts';
+import { type SubscribeOptions, checkOptions, isPaced } from './options.ts';
 import type { UsageReport } from './reporter.ts';
+import { Shown } from './shown.ts';
 import { type Loaded, SnapshotSource } from './source.ts';
 import type { EntryChange, Snapshot } from './state.ts';
 import { cachedValue } from './values.ts';
@@ -22,17 +23,25 @@ export type { SubscribeOptions };
 
 const noConversion = {};
 
+const waitReasons: Readonly<Record<WaitReason, string>> = {
+  waiting: 'other instances of the service are switching',
+  held: 'another instance of the service has failed with them',
+  unreachable: 'the cluster does not respond',
+};
+
 export class View {
   readonly namespace: string;
   readonly #exchange: Exchange;
   readonly #source: SnapshotSource;
   readonly #layers: Layers;
-  readonly #fallback: Fallback;
-  readonly #acceptance: Acceptance;
+  readonly #shown: Shown;
+  readonly #driver: ViewDriver;
   readonly #lifetime: LinkedSignal;
   readonly #changeListeners = new Set<(changes: readonly EntryChange[]) => unknown>();
   readonly #statusListeners = new Set<() => unknown>();
   #status: string;
+  /** Whether `close` was told that the program has failed. */
+  #hasFailed = false;
 
   /** @throws ConfmanError of the first read, or what `apply` throws for the first state */
   static async open(exchange: Exchange, namespace: string, options: SubscribeOptions): Promise<View> {
@@ -53,7 +62,7 @@ export class View {
       const opened = new View(exchange, source, await source.first({ ...options, signal: lifetime.signal }), lifetime, options);
       view = opened;
       opened.#layers.run();
-      await Promise.all([opened.#acceptance.open(), ...earlyWrites.map(async (write) => opened.#layers.afterWrite(...write))]);
+      await Promise.all([opened.#driver.open(), ...earlyWrites.map(async (write) => opened.#layers.afterWrite(...write))]);
       return opened;
     } catch (error) {
       lifetime.abort();
@@ -63,10 +72,11 @@ export class View {
 
   private constructor(exchange: Exchange, source: SnapshotSource, first: Loaded, lifetime: LinkedSignal, options: SubscribeOptions) {
     const closed = lifetime.signal;
+    const permits = isPaced(options) ? new Permits(exchange, { service: options.service, onWait: (why) => this.#delayed(why) }) : null;
     const layers = new Layers(
       {
         exchange,
-        options,
+        options: { ...options, processId: permits?.id ?? options.processId },
         closed,
         onChange: (changes) => this.#changed(changes),
         onStatus: () => this.#publishStatus(),
@@ -79,21 +89,22 @@ export class View {
     this.#source = source;
     this.#layers = layers;
     this.#lifetime = lifetime;
-    this.#fallback = new Fallback(layers);
-    this.#acceptance = new Acceptance(
+    this.#shown = new Shown(layers);
+    this.#driver = new ViewDriver(
       {
         exchange,
         source,
         layers,
         closed,
-        fallback: this.#fallback,
+        permits,
+        shown: this.#shown,
         onFallback: (failure) => this.#fellBack(failure),
         onError: (error) => this.#callbackFailed(error),
       },
       options,
     );
     this.#status = this.#statusText();
-    onAbort(lifetime.signal, () => this.#acceptance.close());
+    onAbort(lifetime.signal, () => this.#driver.close(this.#hasFailed));
   }
 
   /**
@@ -104,7 +115,7 @@ export class View {
   get<T>(key: string, options: Conversion & { readonly schema: ValueSchema<T>; readonly fallback?: T | undefined }): T;
   get(key: string, options?: Conversion & { readonly fallback?: unknown }): unknown;
   get(key: string, options: Conversion & { readonly fallback?: unknown } = noConversion): unknown {
-    const entry = this.#fallback.entry(key);
+    const entry = this.#shown.entry(key);
     if (entry !== undefined) return cachedValue(entry, options);
     if (options.fallback !== undefined) return options.fallback;
     throw new ConfmanError('entry-not-found', `there is no entry ${key} in ${this.namespace}`);
@@ -112,33 +123,33 @@ export class View {
 
   /** Returns an entry with its text and metadata. */
   entry(key: string): FullEntry | undefined {
-    return this.#fallback.entry(key);
+    return this.#shown.entry(key);
   }
 
   /** Returns all entries, for reads that must agree across an `await`. */
   snapshot(): Snapshot {
-    return this.#fallback.snapshot();
+    return this.#shown.snapshot();
   }
 
   /** Version of what the view shows. A read that requires it gets nothing older. */
   get token(): string | null {
-    return (this.#fallback.inUse ?? this.#layers.head).token;
+    return (this.#shown.fallback ?? this.#layers.head).token;
   }
 
   /** Version up to which the view has every change. It is earlier than `token` only while its layers are at different versions. */
   get completeUpTo(): string | null {
-    const good = this.#fallback.inUse;
+    const good = this.#shown.fallback;
     return good === null ? this.#layers.completeUpTo : completeUpTo(good);
   }
 
   /** Time since the cluster last confirmed the view. A healthy stream does that every 5 s. */
   get ageMs(): number {
-    return Math.max(0, this.#exchange.environment.now() - (this.#fallback.inUse ?? this.#layers.head).confirmedAtMs);
+    return Math.max(0, this.#exchange.environment.now() - (this.#shown.fallback ?? this.#layers.head).confirmedAtMs);
   }
 
   /** Whether the view is not being updated, lacks a write of this client, or is on fallback. */
   get stale(): boolean {
-    return this.#layers.stale || this.#fallback.inUse !== null;
+    return this.#layers.stale || this.#shown.fallback !== null;
   }
 
   /** Why the view is not being updated; null if it is. */
@@ -148,7 +159,7 @@ export class View {
 
   /** What has failed with the published entries, while the view shows the last known good ones instead; otherwise null. */
   get fallback(): Failure | null {
-    return this.#fallback.inUse?.fallback?.failure ?? null;
+    return this.#shown.fallback?.fallback?.failure ?? null;
   }
 
   /** The state that this view has saved last, or else the one that it found at its start. */
@@ -187,7 +198,7 @@ export class View {
 
   /** Saves a snapshot as last known good or accepts its candidate, and reports it as in use. For views with `autoAccept: false`. */
   accept(snapshot: Snapshot, usage?: Partial<UsageReport>): void {
-    this.#acceptance.accept(snapshot, usage);
+    this.#driver.accept(snapshot, usage);
   }
 
   /** Reports what the program uses, without saving anything. */
@@ -197,12 +208,12 @@ export class View {
 
   /** Reports that the program's own check fails with the state that `apply` got last, or with null that it passes again. */
   setFailing(failure: Failure | null): void {
-    this.#acceptance.setFailing(failure);
+    this.#driver.setFailing(failure);
   }
 
   /** Rejects the candidate in a snapshot, or reports that the program does not use it. The view returns to the published entries. */
   decline(snapshot: Snapshot, why: RejectionReason | 'unaffected' | 'left', failure?: Failure): void {
-    this.#acceptance.decline(snapshot, why, failure);
+    this.#driver.decline(snapshot, why, failure);
   }
 
   /**
@@ -210,20 +221,20 @@ export class View {
    * rejected if that or the latest check fails, or with `failed`.
    */
   async leave(options?: CloseOptions): Promise<void> {
-    if (options?.failed ?? false) this.#acceptance.blame();
-    await this.#acceptance.leave();
+    await this.#driver.leave(options?.failed ?? false);
   }
 
   /** Stops the updates, and leaves rollouts without a further check and without waiting for the report. The entries stay readable. */
   close(options?: CloseOptions): void {
-    if (options?.failed ?? false) this.#acceptance.blame();
+    this.#hasFailed = options?.failed ?? false;
+    if (this.#hasFailed && this.#lifetime.signal.aborted) void this.#driver.leave(true);
     this.#lifetime.abort();
   }
 
   #changed(underlying: readonly EntryChange[]): void {
-    const changes = this.#fallback.update(underlying);
+    const changes = this.#shown.update(underlying);
     if (changes.length > 0) for (const listener of this.#changeListeners) void this.#call(() => listener(changes));
-    this.#acceptance.offer();
+    this.#driver.offer();
     if (this.#status.startsWith('fallback') !== (this.fallback !== null)) this.#publishStatus();
   }
 
@@ -232,6 +243,12 @@ export class View {
     const message = `${failureText(failure)} with the published values of ${namespace}: returning to the last known good values`;
     this.#changed([]);
     this.#exchange.notify({ type: 'fallback', namespace, failure, message });
+  }
+
+  #delayed(reason: WaitReason): void {
+    const { namespace } = this;
+    const message = `new values of ${namespace} are not applied yet: ${waitReasons[reason]}`;
+    this.#exchange.notify({ type: 'apply-delayed', namespace, reason, message });
   }
 
   #statusText(): string {

@@ -108,13 +108,26 @@ test('keeps the candidate while it is disconnected, and drops it with the list a
   await eventually(() => expect(applied).toEqual(['0', '1', '3']));
 });
 
-test('rejects with the cause when it is closed after a failed check', async () => {
-  const { r, view } = await started({ service: 'cart', healthy: () => false });
-  const failure = { source: 'health-function' };
-  await r.until({ state: 'running', instances: [{ service: 'cart', status: 'applying', failure }] });
-  view.close();
-  expect((await r.until({ state: 'rolled-back' })).instances).toMatchObject([{ status: 'rejected', reason: 'unhealthy', failure }]);
-});
+test.for([
+  ['rolled-back', true, { status: 'rejected', reason: 'unhealthy' }],
+  ['paused', false, { status: 'left' }],
+] as const)(
+  'has the rollout %s with the cause when it is closed before its first pass, with failed: %s',
+  async ([state, failed, report]) => {
+    const r = await prepared();
+    let value: unknown;
+    const view = await open(r, {
+      service: 'cart',
+      apply: ({ entries }) => (value = entries.get('a')?.value),
+      healthy: () => value === '0',
+    });
+    await eventually(async () => expect(await r.start()).toBe('open'));
+    const failure = { source: 'health-function' };
+    await r.until({ state: 'running', instances: [{ service: 'cart', status: 'applying', failure }] });
+    view.close({ failed });
+    expect((await r.until({ state })).instances).toMatchObject([{ ...report, failure }]);
+  },
+);
 
 test('gets a fix rolled out while it is on fallback', async () => {
   const r = await prepared();

@@ -123,13 +123,13 @@ function lastKnownGoodOf(namespaces: readonly string[], views: OpenSettings['vie
 }
 
 /** Opens the settings. @throws the error with which the cluster has refused them; nothing has been started then */
-export async function openSettings(run: Run, options: OpenOptions): Promise<OpenSettings> {
+export async function openSettings(run: Run, options: OpenOptions, connectTo = connect): Promise<OpenSettings> {
   const { once, live, checked, onNotice } = options;
   const namespaces = namespacesOf(run);
   const waitMs = durationOption(run, 'wait', null);
   const { name, service, canary } = identityOf(run, options);
   const maxAgeMs = durationOption(run, 'stateMaxAge', null) ?? undefined;
-  const connection = await connect(run, { name });
+  const connection = await connectTo(run, { name });
   const { client, read } = connection;
   const saved = openSavedState(run, connection, namespaces, options);
   // A read that demands freshness fails as `get` does. Any other waits for the cluster.

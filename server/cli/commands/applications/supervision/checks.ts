@@ -1,5 +1,5 @@
 /** Runs the probes of a program, and logs when their result changes. */
-import { systemEnvironment } from '../../../../../lib/client/environment.ts';
+import { type Environment, systemEnvironment } from '../../../../../lib/client/environment.ts';
 import { HealthMonitor } from '../../../../../lib/client/instance/health-monitor.ts';
 import { REPORT_MS } from '../../../../../lib/contract/rollouts.ts';
 import type { Health } from '../../../../../lib/client/instance/health.ts';
@@ -10,6 +10,9 @@ import type { Action, Fault, Variables } from '../probes/network.ts';
 export const HEALTH_CHECK_MS = REPORT_MS;
 /** Interval until the first pass. It is short, because other instances may wait for this one. */
 const startingMs = 500;
+
+/** A step of the system's clock must not end a grace period or a minimum uptime. */
+export const monotonic: Environment = { ...systemEnvironment, now: () => performance.now() };
 
 /** Returns the fault of the first probe that fails. */
 export async function probe(probes: readonly Action[], variables: Variables, signal: AbortSignal): Promise<Fault | null> {
@@ -39,7 +42,7 @@ export class Checks {
   constructor(options: ChecksOptions) {
     this.#options = options;
     this.#monitor = new HealthMonitor({
-      environment: systemEnvironment,
+      environment: monotonic,
       check: async (signal) => this.once(signal),
       intervalMs: ({ verdict }) => {
         const ms = verdict === 'starting' ? Math.min(startingMs, options.intervalMs) : options.intervalMs;

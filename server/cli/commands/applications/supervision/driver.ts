@@ -1,17 +1,20 @@
-/** Carries out the effects of the supervisor, and reports the results to it. */
-import { pause, systemEnvironment } from '../../../../../lib/client/environment.ts';
+/** Drives the machine of `lib/client/instance` for `run`, `render` and the agent. */
+import { pause } from '../../../../../lib/client/environment.ts';
 import { type Failure, failureText } from '../../../../../lib/contract/instances.ts';
+import { InvariantError } from '../../../../../lib/kernel/assert.ts';
 import { backoffMs } from '../../../../../lib/kernel/backoff.ts';
-import { Checks } from './checks.ts';
+import { Checks, monotonic } from './checks.ts';
 import { isLive } from '../../../../../lib/client/instance/evidence.ts';
-import { begin, dueAtMs, same, step, wantsOf } from '../../../../../lib/client/instance/machine.ts';
+import { begin } from '../../../../../lib/client/instance/machine.ts';
+import { Runner } from '../../../../../lib/client/instance/runner.ts';
+import { same, targetOf } from '../../../../../lib/client/instance/values.ts';
 import type { RejectionReason } from '../../../../../lib/contract/rollouts.ts';
 import type { Fault, Variables } from '../probes/network.ts';
 import type { OpenSettings } from '../subscription/open-settings.ts';
 import type { Usage } from '../subscription/usage.ts';
 import type { Desired } from './desired.ts';
 import type { Supervision } from './options.ts';
-import type { Supervisor, SupervisorEffect, SupervisorEvent } from '../../../../../lib/client/instance/types.ts';
+import type { ProgramEffect, Supervisor, SupervisorEvent } from '../../../../../lib/client/instance/types.ts';
 
 /** The program, as `run`, `render` or `agent` reaches it. */
 export interface Workload {
@@ -68,12 +71,9 @@ export class Driver {
   readonly #checks: Checks;
   readonly #exited = deferred<number>();
   readonly #left = deferred<void>();
-  readonly #queue: SupervisorEvent<Desired>[] = [];
-  #state: Supervisor<Desired>;
-  #timer: NodeJS.Timeout | undefined;
+  readonly #runner: Runner<Desired>;
   /** Ends the work for the latest start or reload. */
   #round = new AbortController();
-  #asking = new AbortController();
   /** Signals that wait for the last health check; null if none is running. */
   #delayed: NodeJS.Signals[] | null = null;
   #changedAtMs: number | null = null;
@@ -86,13 +86,13 @@ export class Driver {
     this.#options = options;
     this.#checks = new Checks({
       ...options,
-      variables: () => workload.variables(this.#state.has),
+      variables: () => workload.variables(this.has),
       onResult: (health) => {
         const { verdict, failures, cause } = health;
         const isEarly = verdict === 'starting' && failures < startFailuresMax && cause?.timedOut !== true;
         // Each write beneath an accepted candidate restarts the checks, so frequent ones would hide its failure until the publication.
-        const isBaking = !options.starts && this.#state.has.candidate?.ids.some((id) => this.#acceptedIds.includes(id)) === true;
-        if (!isEarly || isBaking) source.setFailing(this.#state.has.settings, cause);
+        const isBaking = !options.starts && this.has.candidate?.ids.some((id) => this.#acceptedIds.includes(id)) === true;
+        if (!isEarly || isBaking) source.setFailing(this.has.settings, cause);
         this.dispatch({ type: 'checked', health });
       },
     });
@@ -101,7 +101,21 @@ export class Driver {
     const failure = fallback && isNew ? source.saved.trial.takeFailure(first) : null;
     if (failure !== null)
       onNotice(`the published values did not work at the last start (${failureText(failure)}): using the last known good values`);
-    this.#state = begin(first, good, failure, performance.now());
+    this.#runner = new Runner(begin(first, good, failure, performance.now()), {
+      environment: monotonic,
+      options,
+      permits: source.permits,
+      snapshots: ({ settings }) => settings,
+      uses: (desired, key) => workload.uses(desired, key),
+      onStep: ({ current }) => {
+        if (this.has !== current) workload.show?.(this.has);
+      },
+      perform: (effect) => this.#perform(effect),
+    });
+  }
+
+  get #state(): Supervisor<Desired> {
+    return this.#runner.state;
   }
 
   /** Resolves with the program's last exit code. */
@@ -114,8 +128,9 @@ export class Driver {
     return this.#left.promise;
   }
 
+  /** The settings that the program has now. */
   get has(): Desired {
-    return this.#state.has;
+    return this.#state.current;
   }
 
   get isLive(): boolean {
@@ -124,24 +139,12 @@ export class Driver {
   }
 
   /** Returns what the program would get for published settings; by default for the latest usable ones. */
-  resolve(published: Desired = this.#state.latest.candidate?.published ?? this.#state.latest): Desired {
-    return wantsOf({ ...this.#state, latest: published }, this.#options);
+  resolve(published: Desired = this.#state.offered.candidate?.published ?? this.#state.offered): Desired {
+    return targetOf({ ...this.#state, offered: published }, this.#options);
   }
 
-  /** An event that an effect causes waits for the other effects of its step. */
   dispatch(event: SupervisorEvent<Desired>): void {
-    if (this.#queue.push(event) > 1) return;
-    for (const next of this.#queue) {
-      const [state, effects] = step(this.#state, next, performance.now(), this.#options);
-      const { has } = this.#state;
-      this.#state = state;
-      if (state.has !== has) this.#options.workload.show?.(state.has);
-      for (const effect of effects) this.#do(effect);
-    }
-    this.#queue.length = 0;
-    clearTimeout(this.#timer);
-    const due = dueAtMs(this.#state, this.#options);
-    if (due !== null) this.#timer = setTimeout(() => this.dispatch({ type: 'time' }), Math.max(0, due - performance.now()));
+    this.#runner.dispatch(event);
   }
 
   signal(signal: NodeJS.Signals): void {
@@ -149,11 +152,9 @@ export class Driver {
     else this.#delayed.push(signal);
   }
 
-  #do(effect: SupervisorEffect<Desired>): void {
+  #perform(effect: ProgramEffect<Desired>): void {
     const { source, workload, onNotice } = this.#options;
     switch (effect.type) {
-      case 'ask':
-        return void this.#ask(effect);
       case 'abandon':
         return source.decline(effect.wanted.settings, 'left', effect.failure);
       case 'start':
@@ -170,7 +171,7 @@ export class Driver {
       case 'failed':
         return this.#failed(effect);
       case 'leave':
-        if (effect.failure === null && this.#state.bad === null) source.saved.trial.end();
+        if (effect.failure === null && this.#state.knownBad === null) source.saved.trial.end();
         return this.#leave();
       case 'stop':
         this.#endRound();
@@ -187,34 +188,12 @@ export class Driver {
         if (!this.#state.leaving) source.saved.trial.end();
         this.#leave();
         return this.#exited.resolve(effect.status);
-      default:
-        return this.#report(effect);
+      case 'revoke':
+        throw new InvariantError('an acceptance is revoked without a probation');
     }
   }
 
-  async #ask({ from, to, failing }: Extract<SupervisorEffect<Desired>, { type: 'ask' }>): Promise<void> {
-    const { source, workload } = this.#options;
-    this.#asking.abort();
-    this.#asking = new AbortController();
-    const { signal } = this.#asking;
-    const uses = (_: string, key: string): boolean => workload.uses(to, key) || workload.uses(from, key);
-    await source.permits?.acquire({ from: from.settings, to: to.settings, uses, failing }, signal).catch(() => undefined);
-    if (!signal.aborted) this.dispatch({ type: 'permitted' });
-  }
-
-  #report(effect: SupervisorEffect<Desired>): void {
-    const {
-      source: { permits },
-      workload,
-    } = this.#options;
-    if (effect.type === 'cancel') this.#asking.abort();
-    if (effect.type === 'release' || effect.type === 'cancel') permits?.[effect.type]();
-    if (effect.type === 'recovered') permits?.recover();
-    if (effect.type === 'availability') permits?.setOutage(effect.wanted.settings, effect.outage);
-    if (effect.type === 'proven') permits?.prove({ to: effect.wanted.settings, uses: (_, key) => workload.uses(effect.wanted, key) });
-  }
-
-  #load({ type, wanted, isNew, fallback }: Extract<SupervisorEffect<Desired>, { type: 'start' | 'reload' }>): void {
+  #load({ type, wanted, isNew, fallback }: Extract<ProgramEffect<Desired>, { type: 'start' | 'reload' }>): void {
     const { source, workload } = this.#options;
     const signal = this.#endRound();
     if (this.#state.permit !== null) this.#changedAtMs = performance.now();
@@ -236,11 +215,11 @@ export class Driver {
       if (fault === null) return this.dispatch({ type: success });
       this.#options.onNotice(fault.text);
       this.dispatch({ type: 'not-loaded', failure: fault.failure });
-      await pause(systemEnvironment, backoffMs(failures, retryMsMin, retryMsMax), signal).catch(() => undefined);
+      await pause(monotonic, backoffMs(failures, retryMsMin, retryMsMax), signal).catch(() => undefined);
     }
   }
 
-  #accept({ wanted, fallback }: Extract<SupervisorEffect<Desired>, { type: 'accept' }>): void {
+  #accept({ wanted, fallback }: Extract<ProgramEffect<Desired>, { type: 'accept' }>): void {
     const { source, workload } = this.#options;
     const usage = workload.usage(wanted);
     this.#acceptedIds = wanted.candidate?.ids ?? [];
@@ -249,10 +228,8 @@ export class Driver {
     if (wanted.candidate === undefined) source.saved.trial.end();
   }
 
-  #failed({ values, failure, isNew, fallsBack }: Extract<SupervisorEffect<Desired>, { type: 'failed' }>): void {
+  #failed({ values, failure, isNew, fallsBack }: Extract<ProgramEffect<Desired>, { type: 'failed' }>): void {
     const { source, fallback, onNotice } = this.#options;
-    this.#asking.abort();
-    void source.permits?.fail(failure);
     if (isNew && fallback) source.saved.trial.begin(values, failure);
     const sinceMs = performance.now() - (this.#changedAtMs ?? -Infinity);
     const when = sinceMs < recentMs ? `${Math.round(sinceMs / 1000)} s after values changed` : 'with values that have never worked here';
@@ -276,8 +253,7 @@ export class Driver {
 
   #leave(): void {
     this.#endRound();
-    this.#asking.abort();
-    this.#options.source.permits?.stop(this.#state.has.settings, this.#state.evidence.failed);
+    this.#runner.leave();
     void this.#options.source.leave();
     const signals = this.#delayed ?? [];
     this.#delayed = null;

@@ -1,0 +1,125 @@
+/** Tests on virtual time when the machine asks for its permit, waits for it, and returns it. */
+import { describe, expect, test } from 'vitest';
+import { candidate, healthy, status500, wanted, World } from '../testing/instance-world.ts';
+
+describe('permits', () => {
+  test('a healthy program waits for its permit, and keeps it until the values are proven', () => {
+    const world = healthy({ paced: true });
+    world.change(wanted(2));
+    world.check(null, null);
+    expect(world.take()).toEqual(['ask 2']);
+    world.event({ type: 'permitted' });
+    world.gone();
+    world.check(null);
+    expect(world.take()).toEqual(['stop', 'start 2']);
+    world.check(null);
+    expect(world.take()).toEqual(['release', 'accept 2']);
+  });
+
+  test('a request follows newer values, and ends when the change is taken back', () => {
+    const world = healthy({ paced: true });
+    for (const number of [2, 3, 1]) world.change(wanted(number));
+    world.event({ type: 'permitted' });
+    expect(world.take()).toEqual(['ask 2', 'ask 3', 'cancel', 'accept 1']);
+  });
+
+  test('a rollback returns its permit at the first pass', () => {
+    const world = healthy({ paced: true });
+    for (const values of [candidate(wanted(2), wanted(1)), wanted(1)]) {
+      world.check(null, null);
+      world.take();
+      world.change(values);
+      world.event({ type: 'permitted' });
+      world.gone();
+    }
+    world.check(null);
+    expect(world.take()).toEqual(['ask 1', 'stop', 'start 1', 'release']);
+  });
+
+  test('a rollback by a reload keeps its permit for the minimum uptime', () => {
+    const world = healthy({ paced: true, starts: false, reloads: true });
+    for (const values of [candidate(wanted(1, 'b'), wanted(1)), wanted(1)]) {
+      world.check(null, null);
+      world.take();
+      world.change(values);
+      world.event({ type: 'permitted' });
+    }
+    world.check(null);
+    expect(world.take()).toEqual(['ask 1', 'reload 1']);
+    world.check(null);
+    expect(world.take()).toEqual(['release', 'accept 1']);
+  });
+
+  test('a rejection returns to what ran before, and asks again for the values that it has skipped', () => {
+    const world = healthy({ paced: true });
+    world.change(wanted(2));
+    world.change(candidate(wanted(3), wanted(2)));
+    world.event({ type: 'permitted' });
+    world.gone();
+    world.take();
+    world.exit(1);
+    world.gone();
+    world.check(null, null);
+    expect(world.take()).toEqual(['reject 3 program', 'stop', 'ask 1 at once', 'start 1', 'release', 'accept 1', 'ask 2']);
+  });
+
+  test('a shutdown while last known good values start is no failure', () => {
+    const world = healthy();
+    world.change(candidate(wanted(2), wanted(1)));
+    world.check(null, null);
+    world.change(wanted(1));
+    world.check(status500);
+    world.take();
+    world.event({ type: 'told-to-end' });
+    expect(world.take()).toEqual([]);
+  });
+
+  test('a program that was failing before a candidate tries it without rejecting it, and reports its availability', () => {
+    const world = new World(wanted(1), { checked: true, minUptimeMs: 0, limitsCandidates: true, startupMs: 5000, reported: true });
+    world.check(null, status500, status500, status500);
+    expect(world.take()).toEqual(['accept 1', 'proven 1', 'availability 1 unready', 'availability 1 failing', 'failed http-probe']);
+    world.change(candidate(wanted(2), wanted(1)));
+    world.check(status500, status500, status500, status500);
+    expect(world.take()).toEqual(['stop', 'start 2']);
+    world.check(null);
+    expect(world.take()).toEqual(['availability 2 ready', 'accept 2']);
+  });
+
+  test('a program that recovers says so, unless it has fallen back', () => {
+    for (const fallback of [false, true]) {
+      const world = healthy({ paced: true, fallback });
+      world.change(wanted(2));
+      world.event({ type: 'permitted' });
+      world.gone();
+      world.check(null, status500, status500, status500);
+      world.change();
+      world.check(null, null);
+      expect(world.take().slice(3)).toEqual(
+        fallback
+          ? ['failed http-probe', 'stop', 'start 1 as fallback', 'accept 1 as fallback']
+          : ['failed http-probe', 'recovered', 'accept 2'],
+      );
+    }
+  });
+
+  test.for(['has its permit', 'is failing'])('changes that never stop do not keep a program from restarting that %s', (condition) => {
+    const world = healthy({ paced: true });
+    if (condition === 'is failing') world.check(status500, status500, status500);
+    else world.change(wanted(2));
+    for (let number = 3; number < 20; number++) {
+      world.want(wanted(number));
+      world.passTo(world.now + 100);
+      world.event({ type: 'permitted' });
+    }
+    expect(world.take()).toContain('stop');
+  });
+
+  test('a program that fails while it waits goes ahead', () => {
+    const world = healthy({ paced: true });
+    world.change(wanted(2));
+    world.check(status500, status500);
+    expect(world.take()).toEqual(['ask 2']);
+    world.check(status500);
+    expect(world.take()).toEqual(['failed http-probe', 'ask 2 at once', 'stop']);
+  });
+});

@@ -1,0 +1,111 @@
+/** What all drivers of the machine share: its state, the queue of its events, its timer, and the effects that concern the permit. */
+import type { Environment } from '../environment.ts';
+import type { Permits } from '../permits.ts';
+import { pacedParts } from '../switch.ts';
+import type { Snapshot } from '../view/state.ts';
+import { dueAtMs, step } from './machine.ts';
+import type { PermitEffect, ProgramEffect, Supervisor, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
+
+export interface RunnerParts<W extends Wanted> {
+  readonly environment: Environment;
+  readonly options: SupervisorOptions;
+  /** null if the instance is not paced. */
+  readonly permits: Permits | null;
+  /** The states of the namespaces from which values were made. */
+  readonly snapshots: (values: W) => readonly Snapshot[];
+  /** Whether a key has a part in values; by default every key has. */
+  readonly uses?: (values: W, key: string) => boolean;
+  /** Called after each step, before its effects. */
+  readonly onStep: (before: Supervisor<W>) => void;
+  readonly perform: (effect: ProgramEffect<W>) => void;
+}
+
+export class Runner<W extends Wanted> {
+  readonly #parts: RunnerParts<W>;
+  readonly #queue: SupervisorEvent<W>[] = [];
+  #state: Supervisor<W>;
+  #permits: Permits | null;
+  #isBusy = false;
+  #cancelTimer: (() => void) | null = null;
+  #asking: AbortController | null = null;
+
+  constructor(state: Supervisor<W>, parts: RunnerParts<W>) {
+    this.#state = state;
+    this.#parts = parts;
+    this.#permits = parts.permits;
+  }
+
+  get state(): Supervisor<W> {
+    return this.#state;
+  }
+
+  /** An event that an effect causes waits for the other effects of its step. */
+  dispatch(event: SupervisorEvent<W>): void {
+    this.batch(() => this.#queue.push(event));
+  }
+
+  /** Runs `work`, and only then the events that it has dispatched. */
+  batch(work: () => unknown): void {
+    if (this.#isBusy) return void work();
+    const { environment, options, onStep } = this.#parts;
+    this.#isBusy = true;
+    try {
+      work();
+      for (const event of this.#queue) {
+        const before = this.#state;
+        const [state, effects] = step(before, event, environment.now(), options);
+        this.#state = state;
+        onStep(before);
+        for (const effect of effects) this.#perform(effect);
+      }
+    } finally {
+      [this.#isBusy, this.#queue.length] = [false, 0];
+    }
+    this.#cancelTimer?.();
+    const dueMs = dueAtMs(this.#state, options);
+    this.#cancelTimer =
+      dueMs === null ? null : environment.after(Math.max(0, dueMs - environment.now()), () => this.dispatch({ type: 'time' }));
+  }
+
+  /** Reports the shutdown, and ends the pacing. A request for a permit is given up, so its values are not loaded. */
+  leave(): void {
+    const { current, evidence } = this.#state;
+    this.#asking?.abort();
+    this.#permits?.stop(this.#parts.snapshots(current), evidence.failed);
+    this.#permits = null;
+  }
+
+  #perform(effect: PermitEffect<W> | ProgramEffect<W>): void {
+    const { snapshots, uses, perform } = this.#parts;
+    const permits = this.#permits;
+    if (effect.type === 'ask' || effect.type === 'cancel' || effect.type === 'failed') this.#asking?.abort();
+    if (effect.type === 'ask') this.#ask(effect);
+    else if (effect.type === 'release' || effect.type === 'cancel') permits?.[effect.type]();
+    else if (effect.type === 'recovered') permits?.recover();
+    else if (effect.type === 'availability') permits?.setOutage(snapshots(effect.wanted), effect.outage);
+    else if (effect.type === 'proven')
+      permits?.prove({ to: snapshots(effect.wanted), uses: uses && ((_, key) => uses(effect.wanted, key)) });
+    else {
+      if (effect.type === 'failed') void permits?.fail(effect.failure);
+      perform(effect);
+    }
+  }
+
+  #ask({ from, to, failing }: Extract<PermitEffect<W>, { type: 'ask' }>): void {
+    const { snapshots, uses } = this.#parts;
+    if (this.#permits === null) return this.dispatch({ type: 'permitted' });
+    const change = {
+      from: snapshots(from),
+      to: snapshots(to),
+      uses: uses && ((_: string, key: string) => uses(to, key) || uses(from, key)),
+      failing,
+    };
+    // A switch that is not paced happens in this turn of the event loop, before anybody sees the token of its write.
+    const waits = !failing && pacedParts(change).length > 0;
+    this.#asking = waits ? new AbortController() : null;
+    const signal = this.#asking?.signal;
+    const acquired = this.#permits.acquire(change, signal).catch(() => undefined);
+    if (signal === undefined) this.dispatch({ type: 'permitted' });
+    else void acquired.then(() => signal.aborted || this.dispatch({ type: 'permitted' }));
+  }
+}

@@ -1,0 +1,84 @@
+/** The transitions of the machine in `machine.ts` that end a program. */
+import type { Failure } from '../../contract/instances.ts';
+import type { Step, Supervisor, SupervisorEffect, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
+import { fallbackCause, isExcused, isNew, andThen, unready } from './values.ts';
+import { fail, revoke } from './verdicts.ts';
+
+/**
+ * A supervisor's SIGTERM may be its reaction to a failure. If the values are on trial, the health check decides.
+ *
+ * @param failure the reason, if the program has named one
+ */
+export function onToldToEnd<W extends Wanted>(
+  before: Supervisor<W>,
+  failure: Failure | undefined,
+  nowMs: number,
+  options: SupervisorOptions,
+): Step<W> {
+  const state = { ...before, leaving: true };
+  const { phase, current, evidence, permit } = state;
+  const certain = evidence.overdue ?? (failure === undefined && options.checked ? null : (evidence.failing ?? failure ?? null));
+  if (certain !== null) return andThen(failure === undefined ? [state, []] : revoke(state, nowMs), (next) => blame(next, certain));
+  const isOnTrial = current.candidate !== undefined || isNew(state) || permit?.state === 'used';
+  if (before.leaving || phase !== 'running' || !isOnTrial || evidence.uptimeAtMs === null || !options.checked)
+    return leave(state, evidence.failed, nowMs, options);
+  return evidence.failing === null ? [state, [{ type: 'last-check' }]] : leave(state, evidence.failing, nowMs, options);
+}
+
+/** @param failure the result of the latest check */
+export function leave<W extends Wanted>(state: Supervisor<W>, failure: Failure | null, nowMs: number, options: SupervisorOptions): Step<W> {
+  const { current, lastKnownGood, evidence } = state;
+  if (!state.leaving) return [state, []];
+  if (failure === null || evidence.failed !== null) return [state, [{ type: 'leave', failure }]];
+  const left = { type: 'leave', failure: null } as const;
+  // A deployment stops a starting program just as a liveness probe stops a broken one.
+  const isStarting = !evidence.hasPassed && !evidence.isProven && nowMs < evidence.sinceMs + options.startupMs;
+  if (current.candidate !== undefined && (isStarting || isExcused(state)))
+    return [state, [{ type: 'abandon', wanted: current, failure }, left]];
+  return isStarting && lastKnownGood !== null && !isNew(state) ? [state, [left]] : blame(state, failure);
+}
+
+function blame<W extends Wanted>(state: Supervisor<W>, failure: Failure): Step<W> {
+  const { current, evidence } = state;
+  const left = { type: 'leave', failure } as const;
+  if (evidence.failed !== null) return [state, [left]];
+  const verdict: SupervisorEffect<W> =
+    current.candidate === undefined
+      ? { type: 'failed', values: current, failure, isNew: isNew(state), fallsBack: false }
+      : { type: 'reject', wanted: current, failure };
+  return [{ ...state, evidence: { ...evidence, failing: failure, failed: failure }, outage: unready(state, failure) }, [verdict, left]];
+}
+
+/** The verdict of the shutdown must not let the program pass a hold, so its values are on trial again. */
+export function onStays<W extends Wanted>(state: Supervisor<W>, { checked }: SupervisorOptions): Supervisor<W> {
+  const { evidence } = state;
+  if (evidence.failed === null) return { ...state, leaving: false };
+  const onTrial = { ...evidence, failing: null, failed: null, isProven: false, uptimeAtMs: checked ? evidence.uptimeAtMs : null };
+  return { ...state, leaving: false, evidence: onTrial, outage: null };
+}
+
+/** The program has ended without a restart. After a shutdown signal, the processes that it has started get the grace period. */
+export function onEnded<W extends Wanted>(
+  before: Supervisor<W>,
+  { status, failure }: Extract<SupervisorEvent<W>, { type: 'ended' }>,
+  nowMs: number,
+  options: SupervisorOptions,
+): Step<W> {
+  const { current, evidence, isAccepted } = before;
+  const stopping = { phase: 'stopping', settling: null, status, killAtMs: nowMs + options.graceMs } as const;
+  const hasWorked = status === 0 && evidence.uptimeAtMs !== null && (!options.checked || (evidence.hasPassed && evidence.failing === null));
+  const isDone = hasWorked && current.candidate === undefined;
+  const accept = isDone && !isAccepted ? [{ type: 'accept', wanted: current, fallback: fallbackCause(before) } as const] : [];
+  if (before.leaving) return [{ ...before, ...stopping }, [...accept, { type: 'drain' }]];
+  if (isDone) return andThen([before, accept], (state) => end(state, status));
+  return andThen(fail({ ...before, evidence: { ...evidence, failed: null } }, failure, options), (state) => {
+    // A program without a health check that exits with 0 may be a job, which must not run twice.
+    const isFinished = status === 0 && !options.checked;
+    const recovers = current.candidate !== undefined || (state.knownBad !== before.knownBad && current !== state.lastKnownGood);
+    return recovers && !isFinished ? [{ ...state, ...stopping }, [{ type: 'stop' }]] : end(state, status);
+  });
+}
+
+export function end<W extends Wanted>(state: Supervisor<W>, status: number): Step<W> {
+  return [{ ...state, phase: 'ended', settling: null, killAtMs: null, status }, [{ type: 'exit', status }]];
+}

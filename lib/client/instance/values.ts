@@ -1,0 +1,67 @@
+/** What follows from a state of the machine in `machine.ts`. */
+import { isDown } from './evidence.ts';
+import type { Failure } from '../../contract/instances.ts';
+import type { Outage, Step, Supervisor, SupervisorOptions, Wanted } from './types.ts';
+
+/** Continues a step from the state that it has reached. */
+export function andThen<W extends Wanted>([state, effects]: Step<W>, next: (state: Supervisor<W>) => Step<W>): Step<W> {
+  const [after, more] = next(state);
+  return [after, [...effects, ...more]];
+}
+
+/** Returns what the program should have: the offered values, or the last known good ones if those are known to fail. */
+export function targetOf<W extends Wanted>({ offered, lastKnownGood, knownBad, origin }: Supervisor<W>, { reloads }: SupervisorOptions): W {
+  if (origin?.isReturning === true) return origin.ran;
+  if (knownBad === null || lastKnownGood === null || offered.candidate !== undefined) return offered;
+  const { files, environment } = knownBad.wanted;
+  // If a reload has failed, the variables had no part in it.
+  const isBad = offered.files === files && (offered.environment === environment || (reloads && environment === lastKnownGood.environment));
+  return isBad ? lastKnownGood : offered;
+}
+
+export function same(one: Wanted, other: Wanted): boolean {
+  return (one.files === other.files && one.environment === other.environment) || one.equals?.(other) === true;
+}
+
+export function haveSameCandidate(one: Wanted, other: Wanted): boolean {
+  return one.candidate?.ids.join() === other.candidate?.ids.join();
+}
+
+export function needsSwitch<W extends Wanted>(state: Supervisor<W>, target: W, options: SupervisorOptions): boolean {
+  return state.current.files !== target.files || (state.environment !== target.environment && needsStart(state, target, options));
+}
+
+/** A program that can be reloaded is restarted only to try the variables of a candidate, and to get rid of them. */
+export function needsStart<W extends Wanted>(state: Supervisor<W>, target: W, { starts, reloads }: SupervisorOptions): boolean {
+  if (!starts || !reloads) return starts;
+  return state.environment !== target.environment && (state.isEnvironmentOnTrial || target.candidate?.needsStart === true);
+}
+
+/** What the program really has: a reload does not change its environment. */
+export function running<W extends Wanted>({ current, environment }: Supervisor<W>): W {
+  return environment === null || environment === current.environment ? current : { ...current, environment };
+}
+
+/** Whether the program has published values that differ from the last known good ones. */
+export function isNew<W extends Wanted>(state: Supervisor<W>): boolean {
+  return state.current.candidate === undefined && state.lastKnownGood !== null && !same(running(state), state.lastKnownGood);
+}
+
+/** Why the program has older values than the published ones; null if it does not. */
+export function fallbackCause<W extends Wanted>({ current, lastKnownGood, knownBad }: Supervisor<W>): Failure | null {
+  return knownBad !== null && current === lastKnownGood ? knownBad.failure : (current.replaces ?? null);
+}
+
+/** Whether a switch would take nothing down. */
+export function isFailing<W extends Wanted>({ evidence, outage }: Supervisor<W>): boolean {
+  return isDown(evidence) || outage?.status === 'failing';
+}
+
+/** Whether the program has been failing since before its candidate. That may be the fix, but is not the cause. */
+export function isExcused<W extends Wanted>({ current, outage }: Supervisor<W>): boolean {
+  return current.candidate !== undefined && outage?.status === 'failing';
+}
+
+export function unready<W extends Wanted>({ outage }: Supervisor<W>, failure: Failure | undefined): Outage {
+  return { status: outage?.status ?? 'unready', failure: failure ?? outage?.failure };
+}

@@ -1,0 +1,150 @@
+/** The transitions of the machine in `machine.ts` that judge values: they work, or they fail. */
+import { type Evidence, checked, failureIn, loaded } from './evidence.ts';
+import type { Health } from './health.ts';
+import type { Failure } from '../../contract/instances.ts';
+import type { Step, Supervisor, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
+import { fallbackCause, isExcused, isNew, running, same, andThen, unready } from './values.ts';
+
+export function onLoaded<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
+  if (state.evidence.uptimeAtMs !== null) return [state, []];
+  // If only `apply` has failed, the program may have served all along, so that excuses no failed check.
+  const { outage } = state;
+  const next = {
+    ...state,
+    evidence: loaded(state.evidence, nowMs, options),
+    outage: outage?.failure?.source === 'apply' ? { ...outage, status: 'unready' as const } : outage,
+  };
+  const resumes = carriesChecks(state, options) ? state.unproven : null;
+  return options.checked ? [next, [{ type: 'check', resumes }]] : [{ ...next, outage: null }, []];
+}
+
+/** A program that was down before can neither reload nor fetch. */
+export function onNotLoaded<W extends Wanted>(state: Supervisor<W>, failure: Failure, options: SupervisorOptions): Step<W> {
+  return isExcused(state) && ['reload', 'fetch'].includes(failure.source) ? [state, []] : fail(state, failure, options);
+}
+
+export function onLoadEnded<W extends Wanted>(state: Supervisor<W>, overdue: Failure | null): Supervisor<W> {
+  const ended = { ...state, isLoading: false };
+  return overdue === state.evidence.overdue ? ended : withEvidence(ended, { ...state.evidence, overdue });
+}
+
+/** A single failure counts as down, because the program decides itself how many of its checks may fail. */
+export function onReported<W extends Wanted>(state: Supervisor<W>, failing: Failure | null): Supervisor<W> {
+  return withEvidence(state, { ...state.evidence, failing, hasPassed: state.evidence.hasPassed && failing === null });
+}
+
+export function onChecked<W extends Wanted>(
+  state: Supervisor<W>,
+  health: Health<Failure>,
+  nowMs: number,
+  options: SupervisorOptions,
+): Step<W> {
+  const { verdict, cause, startupEndMs } = health;
+  const evidence = checked(state.evidence, health, nowMs);
+  const unproven = verdict === 'starting' && carriesChecks(state, options) ? health : null;
+  const next = { ...state, evidence, unproven, outage: outageOf(state, evidence) };
+  if (cause === null) return [next, []];
+  const isPatient = isExcused(next) || (startupEndMs !== null && state.current.candidate !== undefined && !options.limitsCandidates);
+  return andThen(revoke(next, nowMs), (revoked) => (verdict === 'failed' && !isPatient ? fail(revoked, cause, options) : [revoked, []]));
+}
+
+/** Whether the failed checks of the current values also count for the next ones. Otherwise frequent writes put off the verdict. */
+function carriesChecks<W extends Wanted>(state: Supervisor<W>, { keepsChecks }: SupervisorOptions): boolean {
+  return keepsChecks === true && state.current.candidate === undefined && fallbackCause(state) === null;
+}
+
+function outageOf<W extends Wanted>(state: Supervisor<W>, evidence: Evidence): Supervisor<W>['outage'] {
+  const failure = failureIn(evidence);
+  return failure === null ? null : unready(state, failure);
+}
+
+/** Records that the program is down, or no longer is, without a verdict on its values. */
+function withEvidence<W extends Wanted>(state: Supervisor<W>, evidence: Evidence): Supervisor<W> {
+  const outage = outageOf(state, evidence);
+  return {
+    ...state,
+    evidence,
+    outage: outage !== null && state.current.candidate === undefined ? { ...outage, status: 'failing' } : outage,
+  };
+}
+
+/** The program says that values work, which needs no further evidence. */
+export function onWorked<W extends Wanted>(
+  state: Supervisor<W>,
+  { values, isCurrent }: Extract<SupervisorEvent<W>, { type: 'worked' }>,
+  nowMs: number,
+  options: SupervisorOptions,
+): Step<W> {
+  if (isCurrent) {
+    const evidence = { ...state.evidence, uptimeAtMs: nowMs, isProven: true, failed: null };
+    return accept(withEvidence(state, evidence), values, nowMs, options);
+  }
+  // The values that stand in for the offered ones stay the same.
+  const isOnFallback = state.knownBad?.wanted.files === state.offered.files;
+  return [isOnFallback ? state : remember(state, values, nowMs, options), [{ type: 'accept', wanted: values, fallback: null }]];
+}
+
+/** Withdraws the report of a failure, returns the permit and accepts the values, as far as the evidence allows. */
+export function confirm<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
+  const { evidence, current, lastKnownGood, permit } = state;
+  if (failureIn(evidence) !== null || current.files === '') return [state, []];
+  // Values that have worked before need no minimum uptime. After a reload, however, the check may still have reached the old process.
+  const isBack = options.starts && !options.reloads && evidence.hasPassed && lastKnownGood !== null && same(running(state), lastKnownGood);
+  const recovered: Step<W> = state.isBlamed && evidence.isProven ? [{ ...state, isBlamed: false }, [{ type: 'recovered' }]] : [state, []];
+  const released = andThen(recovered, (next) =>
+    permit?.state === 'used' && (evidence.isProven || isBack) ? [{ ...next, permit: null }, [{ type: 'release' }]] : [next, []],
+  );
+  return evidence.isProven && !state.isAccepted ? andThen(released, (next) => accept(next, current, nowMs, options)) : released;
+}
+
+/** @param values the current ones, in the form in which they are saved */
+function accept<W extends Wanted>(state: Supervisor<W>, values: W, nowMs: number, options: SupervisorOptions): Step<W> {
+  const { current, lastKnownGood, knownBad } = state;
+  const accepted = { ...state, isAccepted: true, hasWorked: true };
+  const proven = !state.hasWorked && current.candidate === undefined ? [{ type: 'proven', wanted: current } as const] : [];
+  const effects = [{ type: 'accept', wanted: values, fallback: fallbackCause(state) } as const, ...proven];
+  if (current.candidate !== undefined) return [accepted, effects];
+  const settled = { ...accepted, origin: null };
+  if (knownBad !== null && current === lastKnownGood) return [knownBad.isInDoubt ? { ...settled, knownBad: null } : settled, effects];
+  return [remember(settled, values === current ? running(state) : values, nowMs, options), effects];
+}
+
+/** Makes values the last known good ones. */
+function remember<W extends Wanted>(state: Supervisor<W>, values: W, nowMs: number, { probationMs }: SupervisorOptions): Supervisor<W> {
+  const { lastKnownGood: previous } = state;
+  const begins = probationMs !== undefined && previous !== null && previous !== values && state.probation?.values !== values;
+  const probation = begins ? { values, previous, endMs: nowMs + probationMs } : state.probation;
+  return { ...state, lastKnownGood: values, knownBad: null, probation };
+}
+
+/** A check may pass before new values have had any effect, so a failure soon afterwards takes their acceptance back. */
+export function revoke<W extends Wanted>(state: Supervisor<W>, nowMs: number): Step<W> {
+  const { probation, current, lastKnownGood } = state;
+  if (probation?.values !== current || lastKnownGood !== current || nowMs >= probation.endMs) return [state, []];
+  if (fallbackCause(state) !== null) return [state, []];
+  return [{ ...state, lastKnownGood: probation.previous, isAccepted: false }, [{ type: 'revoke', wanted: probation.previous }]];
+}
+
+/** The values of the program do not work: rejects a candidate, or falls back from published ones. */
+export function fail<W extends Wanted>(before: Supervisor<W>, failure: Failure, options: SupervisorOptions): Step<W> {
+  const { current, offered, lastKnownGood, knownBad, evidence } = before;
+  if (evidence.failed !== null) return [before, []];
+  const judged = { ...before, evidence: { ...evidence, failed: failure } };
+  if (current.candidate !== undefined) {
+    const origin = before.origin === null ? null : { ...before.origin, isReturning: true };
+    const isSameRollout = offered.candidate?.ids.some((id) => current.candidate?.ids.includes(id)) === true;
+    const published = (isSameRollout ? offered.candidate?.published : undefined) ?? offered;
+    const rejected = { ...judged, origin, outage: unready(before, failure), offered: published, settling: null };
+    return [rejected, [{ type: 'reject', wanted: current, failure }]];
+  }
+  const state = { ...judged, origin: null, outage: { status: 'failing', failure } as const };
+  // If the last known good values fail too, the published ones may not be to blame. They are retried once the program has recovered.
+  if (knownBad !== null && current === lastKnownGood)
+    return [{ ...state, knownBad: { ...knownBad, isInDoubt: !evidence.isProven && options.keepsFallback !== true } }, []];
+  const areNew = isNew(state);
+  const fallsBack = options.fallback && areNew;
+  const effects = [{ type: 'failed', values: current, failure, isNew: areNew, fallsBack }] as const;
+  const failed = { ...state, isBlamed: true, permit: null, settling: null };
+  if (!fallsBack) return [failed, effects];
+  return [{ ...failed, knownBad: { wanted: running(state), failure, isInDoubt: false }, isEnvironmentOnTrial: true }, effects];
+}

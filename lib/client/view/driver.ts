@@ -1,0 +1,299 @@
+/** Drives the machine of `instance/machine.ts` with the callbacks of `subscribe`: a reload is a call of `apply`, and the check is `healthy`. */
+import { type Failure, failureText } from '../../contract/instances.ts';
+import { REPORT_MS, type RejectionReason } from '../../contract/rollouts.ts';
+import { linkedSignal } from '../../kernel/on-abort.ts';
+import { pause } from '../environment.ts';
+import { ConfmanError } from '../errors.ts';
+import type { Exchange } from '../exchange.ts';
+import { failureIn } from '../instance/evidence.ts';
+import type { Health } from '../instance/health.ts';
+import { HealthMonitor } from '../instance/health-monitor.ts';
+import { begin } from '../instance/machine.ts';
+import { Runner } from '../instance/runner.ts';
+import type { ProgramEffect, SupervisorOptions } from '../instance/types.ts';
+import type { Permits } from '../permits.ts';
+import type { Layers } from './layers.ts';
+import { type SubscribeOptions, machineOptions } from './options.ts';
+import type { UsageReport } from './reporter.ts';
+import { NO_VALUES, type Shown, type Values } from './shown.ts';
+import type { SnapshotSource } from './source.ts';
+import type { Snapshot } from './state.ts';
+import { Throttle } from './throttle.ts';
+
+interface DriverParts {
+  readonly exchange: Exchange;
+  readonly closed: AbortSignal;
+  readonly source: SnapshotSource;
+  readonly layers: Layers;
+  readonly shown: Shown;
+  readonly permits: Permits | null;
+  readonly onFallback: (failure: Failure) => void;
+  readonly onError: (error: unknown) => void;
+}
+
+interface Call {
+  readonly snapshot: Snapshot;
+  readonly controller: AbortController;
+  readonly cancelTimer: () => void;
+  isOverdue: boolean;
+}
+
+const applyTimeoutMsDefault = 60_000;
+const overdue: Failure = { source: 'apply', timedOut: true };
+
+export class ViewDriver {
+  readonly #parts: DriverParts;
+  readonly #options: SubscribeOptions;
+  readonly #machine: SupervisorOptions;
+  readonly #runner: Runner<Values>;
+  readonly #throttle: Throttle;
+  readonly #monitor: HealthMonitor<Failure>;
+  /** Settles `open`; null afterwards. */
+  #opening: { readonly resolve: () => void; readonly reject: (error: unknown) => void } | null = null;
+  /** The latest call of `apply`, until it settles. */
+  #call: Call | null = null;
+  /** Resolves when the machine has judged a shutdown; null until `leave`. */
+  #left: Promise<void> | null = null;
+  #onLeft: (() => void) | null = null;
+
+  constructor(parts: DriverParts, options: SubscribeOptions) {
+    const { exchange, source, shown, layers, permits } = parts;
+    const { environment } = exchange;
+    this.#parts = parts;
+    this.#options = options;
+    this.#machine = machineOptions(options);
+    this.#throttle = new Throttle(environment);
+    this.#monitor = new HealthMonitor({
+      environment,
+      check: async (signal) => this.#check(signal),
+      intervalMs: () => REPORT_MS,
+      onResult: (health) => this.#onResult(health),
+    });
+    this.#runner = new Runner(begin(NO_VALUES, source.lastKnownGood && shown.valuesOf(source.lastKnownGood), null, environment.now()), {
+      environment,
+      options: this.#machine,
+      permits,
+      snapshots: ({ snapshots }) => snapshots,
+      onStep: () => {
+        const { current, evidence } = this.#runner.state;
+        if (evidence.failed === null)
+          for (const trial of layers.trials(current.snapshots[0] ?? null)) trial.setFailing(failureIn(evidence));
+      },
+      perform: (effect) => this.#perform(effect),
+    });
+  }
+
+  /** Offers the first state. Resolves when the program has it, or one that stands in for it. @throws what `apply` throws */
+  async open(): Promise<void> {
+    if (this.#options.apply === undefined || this.#parts.closed.aborted) return this.offer();
+    return new Promise((resolve, reject) => {
+      this.#opening = { resolve, reject };
+      this.offer();
+    });
+  }
+
+  /** Offers the current state to the program. A snapshot costs as much as the whole namespace, so none is taken that would be skipped. */
+  offer(): void {
+    const { layers, shown, source } = this.#parts;
+    const { apply, healthy } = this.#options;
+    if (apply === undefined) {
+      this.#monitor.stop();
+      const needsSnapshot = source.isPersistent || healthy !== undefined || layers.isLinked;
+      return this.#soon(() => (needsSnapshot ? this.accept(shown.snapshot()) : layers.report({ version: layers.changeToken ?? '0:0' })));
+    }
+    const id = this.#call?.snapshot.rollout?.id;
+    if (id !== undefined && id !== layers.id) this.#call?.controller.abort(new ConfmanError('aborted', 'the candidate was withdrawn'));
+    if (this.#call?.isOverdue !== false) this.#want(layers.snapshot());
+  }
+
+  /** The program uses `snapshot`. With `healthy`, it counts as working once that has passed. */
+  accept(snapshot: Snapshot, usage: Partial<UsageReport> = {}): void {
+    const { rollout, fallback, token } = snapshot;
+    const { apply, healthy } = this.#options;
+    if (rollout !== undefined && !this.#isCurrent(snapshot)) return;
+    if (apply === undefined) this.#want(fallback?.published ?? snapshot);
+    const isCurrent = apply === undefined || this.#isCurrent(snapshot);
+    if (healthy !== undefined && isCurrent) this.#runner.dispatch({ type: 'loaded' });
+    if (healthy === undefined && (isCurrent || fallback === undefined))
+      this.#runner.dispatch({ type: 'worked', values: this.#parts.shown.valuesOf(snapshot), isCurrent });
+    this.#parts.layers.report({ version: token ?? '0:0', ...(fallback && { fallback: fallback.failure }), ...usage }, snapshot);
+  }
+
+  setFailing(failure: Failure | null): void {
+    this.#runner.dispatch({ type: 'reported', failure });
+  }
+
+  decline(snapshot: Snapshot, why: RejectionReason | 'unaffected' | 'left', failure?: Failure): void {
+    const { rollout } = snapshot;
+    if (rollout === undefined) return;
+    // The cluster gets the caller's reason, and the machine learns of the failure before it is offered the published state.
+    this.#runner.batch(() => {
+      if (why !== 'unaffected' && why !== 'left' && this.#isCurrent(snapshot))
+        this.#runner.dispatch({ type: 'declined', failure: failure ?? { source: 'program' } });
+      this.#parts.layers.decline(rollout.id, why, failure);
+    });
+  }
+
+  /** Takes no further part in rollouts. @param hasFailed whether the program ends because it has failed */
+  async leave(hasFailed: boolean): Promise<void> {
+    const { closed, permits, layers } = this.#parts;
+    const isFirst = this.#left === null;
+    this.#left ??= new Promise((resolve) => (this.#onLeft = resolve));
+    if (hasFailed) this.#throttle.flush();
+    if (isFirst || hasFailed || closed.aborted)
+      this.#runner.dispatch({ type: 'told-to-end', failure: hasFailed ? { source: 'program' } : undefined });
+    // A later pass must not save the values again.
+    if (hasFailed) this.#monitor.stop();
+    await this.#left;
+    await Promise.all([permits?.close(), layers.leave()]);
+  }
+
+  close(hasFailed: boolean): void {
+    this.#call?.cancelTimer();
+    this.#call?.controller.abort(new ConfmanError('aborted', 'the view was closed'));
+    this.#throttle.flush();
+    void this.leave(hasFailed);
+    this.#monitor.stop();
+    this.#parts.source.refresh(0);
+  }
+
+  #want(snapshot: Snapshot): void {
+    this.#runner.dispatch({ type: 'wanted', wanted: this.#parts.shown.offered(snapshot), random: 0 });
+  }
+
+  /** Whether `apply` got this state last. A candidate stays the same one when other keys change beneath it. */
+  #isCurrent({ rollout, token, layers }: Snapshot): boolean {
+    const [given] = this.#runner.state.current.snapshots;
+    return rollout?.id === given?.rollout?.id && (rollout !== undefined || (token === given?.token && layers === given.layers));
+  }
+
+  #soon(work: () => void): void {
+    if (this.#options.autoAccept !== false && !this.#parts.closed.aborted) this.#throttle.schedule(this.#parts.layers.size, work);
+  }
+
+  #perform(effect: ProgramEffect<Values>): void {
+    const { source, layers, shown, closed, onFallback } = this.#parts;
+    const { leaving, lastKnownGood, current } = this.#runner.state;
+    if (effect.type === 'check' && !closed.aborted) this.#startChecks(effect.resumes);
+    if (effect.type === 'last-check') void this.#checkLast(current.candidate !== undefined && !closed.aborted);
+    if (effect.type === 'leave') this.#leave();
+    if (effect.type === 'failed' && effect.fallsBack && shown.fallBack(effect.values, lastKnownGood, effect.failure))
+      onFallback(effect.failure);
+    const [snapshot] = 'wanted' in effect ? effect.wanted.snapshots : [];
+    if (snapshot === undefined) return;
+    const id = snapshot.rollout?.id ?? '';
+    if (effect.type === 'reload') this.#reload(snapshot, effect.fallback !== null, effect.keepsChecks);
+    if (effect.type === 'accept' && effect.fallback === null) this.#works(snapshot);
+    if (effect.type === 'revoke') source.save({ ...snapshot, fromCache: false });
+    if (effect.type === 'abandon') layers.decline(id, 'left', effect.failure);
+    if (effect.type === 'reject')
+      layers.decline(id, effect.failure.source === 'apply' && !leaving ? 'invalid' : 'unhealthy', effect.failure);
+  }
+
+  #reload(snapshot: Snapshot, isFallback: boolean, keepsChecks: boolean): void {
+    if (!keepsChecks) this.#monitor.stop();
+    void this.#apply((isFallback ? this.#parts.shown.standIn : null) ?? snapshot);
+  }
+
+  #startChecks(resumes: Health<Failure> | null): void {
+    if (resumes === null) this.#monitor.start(this.#machine.startupMs);
+    else this.#monitor.resume(resumes);
+  }
+
+  #works(snapshot: Snapshot): void {
+    const { layers, source } = this.#parts;
+    for (const trial of layers.trials(snapshot)) trial.accept();
+    if (snapshot.rollout === undefined && snapshot !== source.lastKnownGood) source.save(snapshot);
+  }
+
+  #leave(): void {
+    this.#runner.leave();
+    void this.#parts.layers.leave();
+    this.#onLeft?.();
+    if (!this.#parts.closed.aborted) this.#runner.dispatch({ type: 'stays' });
+  }
+
+  async #apply(snapshot: Snapshot): Promise<void> {
+    const { apply, applyTimeoutMs = applyTimeoutMsDefault, autoAccept, fallback } = this.#options;
+    const { exchange, closed, onError } = this.#parts;
+    if (apply === undefined || closed.aborted) return;
+    const controller = new AbortController();
+    const expire = (): void => this.#expire(call, new ConfmanError('deadline', `apply has not finished within ${applyTimeoutMs} ms`));
+    const cancelTimer = applyTimeoutMs === Infinity ? () => undefined : exchange.environment.after(applyTimeoutMs, expire);
+    const call: Call = { snapshot, controller, cancelTimer, isOverdue: false };
+    this.#call = call;
+    // The report on an earlier state must not replace that on a candidate, which is not throttled.
+    if (snapshot.rollout !== undefined) this.#throttle.flush();
+    try {
+      await apply(snapshot, { signal: controller.signal });
+    } catch (error) {
+      cancelTimer();
+      if (this.#call !== call) return;
+      const isCancelled = controller.signal.aborted && !call.isOverdue;
+      if (!controller.signal.aborted && (this.#opening === null || fallback === true)) onError(error);
+      this.#call = null;
+      this.#endLoad(isCancelled ? null : call.isOverdue ? overdue : { source: 'apply' }, null);
+      return this.#failOpening(snapshot, error);
+    }
+    cancelTimer();
+    // An overdue call that finishes after a later one may have put its older state to use.
+    if (this.#call !== call) return this.#call === null ? this.#runner.dispatch({ type: 'overwritten' }) : undefined;
+    if (snapshot.rollout === undefined) this.#soon(() => this.accept(snapshot));
+    else if (autoAccept !== false) this.accept(snapshot);
+    this.#opening?.resolve();
+    [this.#opening, this.#call] = [null, null];
+    this.#endLoad(null, null);
+  }
+
+  #expire(call: Call, error: ConfmanError): void {
+    const hasFailed = this.#options.applyTimeoutMs !== undefined || this.#options.fallback === true;
+    call.isOverdue = true;
+    call.controller.abort(error);
+    this.#parts.onError(error);
+    this.#endLoad(hasFailed ? overdue : null, overdue);
+    if (hasFailed) void this.#failOpening(call.snapshot, error);
+  }
+
+  /** The machine learns first what has worked or been written meanwhile, because both decide about a fallback. */
+  #endLoad(failure: Failure | null, late: Failure | null): void {
+    if (failure !== null) this.#throttle.flush();
+    this.offer();
+    if (failure !== null) this.#runner.dispatch({ type: 'not-loaded', failure });
+    this.#runner.dispatch({ type: 'load-ended', overdue: late });
+  }
+
+  /** Makes `open` reject, unless it has settled, or `fallback` has another state to try. */
+  async #failOpening(snapshot: Snapshot, error: unknown): Promise<void> {
+    const { shown, closed } = this.#parts;
+    // If `apply` has thrown at once, the machine has yet to learn of it.
+    await Promise.resolve();
+    if (this.#options.fallback === true && !closed.aborted && shown.snapshot() !== snapshot) return;
+    this.#opening?.reject(error);
+    this.#opening = null;
+  }
+
+  async #check(signal: AbortSignal): Promise<Failure | null> {
+    const failure = { source: 'health-function' } as const;
+    const limit = linkedSignal(signal);
+    const ask = async (): Promise<Failure | null> => ((await this.#options.healthy?.()) === false ? failure : null);
+    const timeout = pause(this.#parts.exchange.environment, REPORT_MS, limit.signal).then(
+      () => ({ ...failure, timedOut: true }),
+      () => null,
+    );
+    const result = await Promise.race([ask().catch(() => failure), timeout]);
+    limit.abort();
+    return result;
+  }
+
+  /** Whatever ends the program may have noticed a failure of the candidate since the latest check. */
+  async #checkLast(runs: boolean): Promise<void> {
+    this.#runner.dispatch({ type: 'last-check', failure: runs ? await this.#check(this.#parts.closed) : null });
+  }
+
+  #onResult(health: Health<Failure>): void {
+    const { current, evidence } = this.#runner.state;
+    if (health.verdict === 'failed' && health.cause !== null && evidence.failed === null && current.candidate === undefined)
+      this.#parts.onError(new Error(failureText(health.cause)));
+    this.#runner.dispatch({ type: 'checked', health });
+  }
+}

@@ -1,0 +1,94 @@
+/** What the readers of a view see: a candidate if there is one, or else the published state, unless the machine has fallen back from that. */
+import type { Failure } from '../../contract/instances.ts';
+import type { Wanted } from '../instance/types.ts';
+import type { FullEntry } from '../resources/config.ts';
+import type { Layers } from './layers.ts';
+import { type EntryChange, type Snapshot, differences } from './state.ts';
+
+/** A snapshot as the machine knows it. `files` is only a serial number, so `apply` gets every state, even one with the same values. */
+export interface Values extends Wanted {
+  readonly snapshots: readonly Snapshot[];
+}
+
+export const NO_VALUES: Values = { environment: '', files: '', snapshots: [] };
+
+function haveSameValues({ entries }: Snapshot, other: Snapshot | undefined): boolean {
+  if (entries.size !== other?.entries.size) return false;
+  for (const [key, { value, type }] of entries) {
+    const entry = other.entries.get(key);
+    if (entry?.value !== value || entry.type !== type) return false;
+  }
+  return true;
+}
+
+export class Shown {
+  readonly #layers: Layers;
+  readonly #values = new WeakMap<Snapshot, Values>();
+  #serial = 0;
+  #standIn: Snapshot | null = null;
+  /** The published state from which the view has fallen back, and the state that the listeners know. */
+  #failed: { readonly published: Snapshot; told: Snapshot } | null = null;
+
+  constructor(layers: Layers) {
+    this.#layers = layers;
+  }
+
+  /** The last known good state of the latest fallback, marked as such. */
+  get standIn(): Snapshot | null {
+    return this.#standIn;
+  }
+
+  /** `standIn` while readers see it; otherwise null. */
+  get fallback(): Snapshot | null {
+    return this.#failed !== null && this.#layers.id === null ? this.#standIn : null;
+  }
+
+  entry(key: string): FullEntry | undefined {
+    const good = this.fallback;
+    return good === null ? this.#layers.entry(key) : good.entries.get(key);
+  }
+
+  /** Returns the same object until the entries change. */
+  snapshot(): Snapshot {
+    return this.fallback ?? this.#layers.snapshot();
+  }
+
+  /** Returns the same object for the same snapshot. */
+  valuesOf(snapshot: Snapshot): Values {
+    const { rollout } = snapshot;
+    const values: Values = this.#values.get(snapshot) ?? {
+      environment: '',
+      files: String(++this.#serial),
+      snapshots: [snapshot],
+      candidate: rollout && { ids: [rollout.id], published: this.offered(rollout.published), needsStart: false },
+      equals: (other) => haveSameValues(snapshot, other.snapshots[0]),
+    };
+    this.#values.set(snapshot, values);
+    return values;
+  }
+
+  /** As `valuesOf`, for the latest state. A failed state stays the same one when it is listed again. */
+  offered(snapshot: Snapshot): Values {
+    return this.valuesOf(snapshot.rollout === undefined ? (this.#failed?.published ?? snapshot) : snapshot);
+  }
+
+  /** Puts `good` in the place of `failed` until the published entries change. @returns false if they have changed already */
+  fallBack(failed: Values, good: Values | null, failure: Failure): boolean {
+    const [[published], [snapshot]] = [failed.snapshots, good?.snapshots ?? []];
+    if (good === null || snapshot === undefined || published !== this.#layers.published()) return false;
+    this.#standIn = { ...snapshot, fromCache: true, fallback: { failure, published } };
+    this.#values.set(this.#standIn, good);
+    this.#failed = { published, told: this.#layers.snapshot() };
+    return true;
+  }
+
+  /** Call after every change of the published state or the candidate, and after `fallBack`. @returns the changes as a reader sees them */
+  update(changes: readonly EntryChange[]): readonly EntryChange[] {
+    const failed = this.#failed;
+    if (failed === null) return changes;
+    if (differences(failed.published.entries, this.#layers.published().entries).length > 0) this.#failed = null;
+    const before = failed.told;
+    failed.told = this.snapshot();
+    return differences(before.entries, failed.told.entries);
+  }
+}
