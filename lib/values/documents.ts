@@ -15,6 +15,7 @@ import { plainFault } from './plain-fault.ts';
 import { propertiesDocuments, readProperties, writeProperties } from './properties.ts';
 import type { Shape } from './shape.ts';
 import { mergeProfiles, SPRING_SHAPE } from './spring.ts';
+import { unreadableFile } from './unreadable-file.ts';
 import { CONFLICT, conflictLine, isSection } from './whole-file.ts';
 import { yamlString } from './yaml-text.ts';
 
@@ -74,6 +75,13 @@ export function formatOfText(text: string): TransferFormat | null {
 export function formatOfExport(text: string): 'json' | 'yaml' | null {
   if (/^\s*\{\s*"confman":\s*\d+,\s*"namespace":/.test(text)) return 'json';
   return /^confman: \d+\r?\nnamespace: /.test(text) ? 'yaml' : null;
+}
+
+/** Says why a document is not to be imported, however well it parses; null if it is. An export may hold encrypted files as values. */
+export function documentFault(source: string, parsed: Parsed): string | null {
+  const fault = unreadableFile(source);
+  if (fault === null || parsed.kind === 'fault') return fault;
+  return parsed.entries.some(({ key, value }) => key !== 'sops' && unreadableFile(value) !== null) ? null : fault;
 }
 
 /**

@@ -6,7 +6,7 @@ import { shapeOf } from './import-shape.tsx';
 import type { ImportSource } from './import-source.tsx';
 import { emptySource, SOURCE_MIB_MAX } from './import-source.tsx';
 import { fileEntries } from './file-entries.ts';
-import { parseDocument } from './parse-import.ts';
+import { documentFault, parseDocument } from './parse-import.ts';
 import { ConfmanError } from '../../../lib/client/errors.ts';
 import type { DocumentNote } from '../../../lib/values/entry.ts';
 import type { Shape } from '../../../lib/values/shape.ts';
@@ -53,6 +53,11 @@ export function useImport(namespace: string | null): Importing {
           ? { kind: 'entries' as const, entries: await fileEntries(from.files), notes: [] }
           : await parseDocument(from.format, from.document, shapeOf(from));
       if (signal.aborted) return;
+      const unreadable = from.kind === 'files' ? null : documentFault(from.document, parsed);
+      if (unreadable !== null) {
+        setResult({ plan: null, fault: `This file cannot be imported: ${unreadable}` });
+        return;
+      }
       if (parsed.kind === 'fault') {
         setResult({ plan: null, fault: `This is not valid ${IMPORT_FORMAT_LABELS[from.format]}: ${parsed.message}` });
         return;

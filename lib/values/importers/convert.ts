@@ -2,7 +2,7 @@
 import { keyFault, namespaceFault } from '../../contract/names.ts';
 import { ROOT_NAMESPACE, homeOf } from '../../contract/paths.ts';
 import { decodeText } from '../decode-text.ts';
-import { parseDocument, IMPORT_FORMATS } from '../documents.ts';
+import { documentFault, parseDocument, IMPORT_FORMATS } from '../documents.ts';
 import type { ImportFormat } from '../documents.ts';
 import type { Shape } from '../shape.ts';
 import { jsonOf, readConsul, readEtcd, readKubernetes, readVault } from './api-output.ts';
@@ -147,7 +147,10 @@ async function readFormat(
   file: SourceFile,
   shape: Shape,
 ): Promise<{ readonly found: Found; readonly namespace: string | null }> {
-  const parsed = await parseDocument(format, textOf(file), shape);
+  const text = textOf(file);
+  const parsed = await parseDocument(format, text, shape);
+  const unreadable = documentFault(text, parsed);
+  if (unreadable !== null) throw new SourceError(unreadable);
   if (parsed.kind === 'fault') throw new SourceError(parsed.message);
   const good = parsed.entries.filter(({ fault }) => fault === undefined);
   // Programs that read such a document take the last of equal names.

@@ -4,6 +4,7 @@ import { formatOfExport } from '../../../lib/values/documents.ts';
 import { typeOfFile, typeOfName } from '../../../lib/values/file-type.ts';
 import { planEntry } from '../../../lib/changes/plan-import.ts';
 import { valueFault } from '../../../lib/values/value-fault.ts';
+import { unreadableFile } from '../../../lib/values/unreadable-file.ts';
 import { CONFLICT, conflictLine } from '../../../lib/values/whole-file.ts';
 import { COMMAND } from '../../config/command-name.ts';
 import { flagOption, listOption } from '../arguments.ts';
@@ -196,6 +197,11 @@ export async function readNamespace(connection: Connection, namespace: string, r
   }
 }
 
+/** An entry that holds an encrypted file already does so on purpose, and so may a new one that `import` creates. */
+function unreadableOver(before: { readonly value: string } | null, value: string, isStrict = false): string | null {
+  return (before === null ? isStrict : unreadableFile(before.value) === null) ? unreadableFile(value) : null;
+}
+
 async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, options: PlanOptions, replacedBy: ReplacedBy): Promise<void> {
   const { namespace, path, wholeFile } = entry;
   const origin = originOf(entry);
@@ -217,9 +223,11 @@ async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, option
   const { type, note } = mayBeText ? await typeOfFile(path, value, valueFault) : { type: entry.type ?? typeOfName(path), note: null };
   const row = await planEntry({ ...entry, value, type }, now, options, replaced);
   const conflict = options.strict ? conflictLine(value) : null;
+  const unreadable = wholeFile ? unreadableOver(now ?? replaced, value, options.strict) : null;
   if (row.kind === 'equal') plan.equal += 1;
   else if (row.reason !== null) refuse(row.reason, row.valueLine);
   else if (conflict !== null) refuse(CONFLICT, conflict);
+  else if (unreadable !== null) refuse(unreadable, undefined);
   else {
     const operation = operationOf({ key: row.key, before: now, after: row.wanted, description: row.wanted.description });
     plan.changes.push({ ...origin, namespace, wholeFile, now, operation });

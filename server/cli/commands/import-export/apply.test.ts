@@ -45,6 +45,44 @@ test('errors name file and line, and nothing is saved or applied', async () => {
   expect([existsSync(cli.path('plan')), stored()]).toEqual([false, ['a PORT=80']]);
 });
 
+const SOPS = 'ENC[AES256_GCM,data:YQ==,iv:YQ==,tag:YQ==,type:str]';
+const POINTER = `version https://git-lfs.github.com/spec/v1\noid sha256:${'a'.repeat(64)}\nsize 12\n`;
+
+test.for([
+  ['a.env', `PASSWORD=${SOPS}\nsops_mac=${SOPS}\nsops_version=3.9.0\n`, 'SOPS'],
+  ['a.yaml', `PASSWORD: ${SOPS}\nsops:\n    mac: ${SOPS}\n`, 'SOPS'],
+  ['a.json', JSON.stringify({ PASSWORD: SOPS, sops: { mac: SOPS } }), 'SOPS'],
+  [
+    'a.env',
+    'DOTENV_PUBLIC_KEY_PRODUCTION="02ab"\nPASSWORD="encrypted:BDqDBibm4wsYqMpCjTQ6BsDHmMadg9K3dAt+Z9HPMfLEIRVz50hmLXPXRuDBXaJi"\n',
+    'dotenvx',
+  ],
+  ['a.properties', '$ANSIBLE_VAULT;1.1;AES256\n3132\n', 'Ansible Vault'],
+  ['a.properties', POINTER, 'Git LFS'],
+] as const)('a file that is still encrypted, or only a pointer, replaces nothing: %s %#', async ([name, text, tool]) => {
+  cli.api.put('a', 'PASSWORD', 'live');
+  write({ [name]: text, 'keys/a/PASSWORD': text });
+  for (const line of [
+    `apply ${name} -n a --prune -y`,
+    `import ${name} --from ${name.slice(2)} -n a -y`,
+    'apply keys -y',
+    'import keys -y',
+  ]) {
+    const { code, stdout, stderr } = await confman(line);
+    expect([code, stdout + stderr], line).toEqual([1, expect.stringContaining(tool)]);
+  }
+  expect(stored()).toEqual(['a PASSWORD=live']);
+});
+
+test('an entry that holds an encrypted file on purpose takes the next one, and survives an export', async () => {
+  cli.api.put('a', 'secrets', `sops:\n  mac: ${SOPS}\n`);
+  const document = (await confman('export -n a --format json')).stdout;
+  expect((await confman('import --from json - --prefix copy', { stdin: document })).code).toBe(0);
+  cli.api.put('a', 'vault', '$ANSIBLE_VAULT;1.1;AES256\n31\n');
+  write({ 'keys/a/vault': '$ANSIBLE_VAULT;1.1;AES256\n32\n' });
+  expect((await confman('apply keys -y')).code).toBe(0);
+});
+
 test('plan checks permissions and schemas on the server', async () => {
   write({ 'a.yaml': 'name: x\npool: 500\n' });
   const key = (await confman('keys create ci --role viewer')).stdout;

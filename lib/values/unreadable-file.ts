@@ -1,0 +1,16 @@
+/** Recognizes files that stand in for configuration, because a step of a pipeline has not run. Their content would replace real values. */
+
+const ENCRYPTED: readonly (readonly [tool: string, ...marks: RegExp[]])[] = [
+  ['SOPS', /\b(?:sops_)?mac"?\s*[:=]\s*["']?ENC\[AES256_GCM,/],
+  ['dotenvx', /^(?:export )?DOTENV_PUBLIC_KEY\w*=/m, /^(?:export )?\w+=["']?encrypted:/m],
+  ['Ansible Vault', /^\$ANSIBLE_VAULT;/],
+  ['age', /^-----BEGIN AGE ENCRYPTED FILE-----/],
+  ['OpenPGP', /^-----BEGIN PGP MESSAGE-----/],
+];
+
+/** Says why a file is not the configuration itself; null if it is. */
+export function unreadableFile(text: string): string | null {
+  if (text.startsWith('version https://git-lfs.github.com/spec/')) return 'it is only a pointer of Git LFS: run "git lfs pull" first';
+  const [tool] = ENCRYPTED.find(([, ...marks]) => marks.every((mark) => mark.test(text))) ?? [];
+  return tool === undefined ? null : `it is still encrypted with ${tool}: decrypt it first, or store it as it is with "confman put"`;
+}
