@@ -6,9 +6,11 @@ import { expandUrl, httpProbe, httpReload, tcpProbe } from './network.ts';
 import type { AddressInfo } from 'node:net';
 import type { Action, Fault } from './network.ts';
 
-/** Responds with the status in the path; a reload must be a POST. */
+/** Responds with the status in the path; a reload must be a POST. `?to=` redirects. */
 const server = createServer(({ url = '', method }, response) => {
-  if (url !== '/hang') response.writeHead(url === '/reload' ? (method === 'POST' ? 204 : 405) : Number(url.slice(1))).end();
+  const location = url === '/loop' ? url : new URL(url, 'http://a').searchParams.get('to');
+  if (location !== null) response.writeHead(302, { location }).end();
+  else if (url !== '/hang') response.writeHead(url === '/reload' ? (method === 'POST' ? 204 : 405) : Number(url.slice(1))).end();
 });
 beforeAll(async () => void (await once(server.listen(0, '127.0.0.1'), 'listening')));
 afterAll(() => server.close().closeAllConnections());
@@ -23,6 +25,15 @@ test('an HTTP probe passes below 400 and a reload below 300, and failures name t
   expect((await call(httpProbe(`${url}/500`)))?.failure).toEqual({ source: 'http-probe', status: 500 });
   expect((await call(httpReload(`${url}/302`)))?.failure).toEqual({ source: 'reload', status: 302 });
   expect((await call(httpProbe(`${url}/hang`), 10))?.failure).toEqual({ source: 'http-probe', timedOut: true });
+});
+
+test('an HTTP probe follows redirects on its host, and warns once about any other', async () => {
+  const warnings: string[] = [];
+  const probe = (path: string): Action => httpProbe(`http://127.0.0.1:$PORT${path}`, (text) => warnings.push(text));
+  expect([await call(probe('/?to=/200')), (await call(probe('/?to=/503')))?.failure.status]).toEqual([null, 503]);
+  expect((await call(probe('/loop')))?.text).toBe('the HTTP probe failed: more than 10 redirects');
+  const away = probe('/?to=http://login.invalid/');
+  expect([await call(away), await call(away), warnings]).toEqual([null, null, [expect.stringContaining('another host')]]);
 });
 
 test('a TCP probe connects, and a missing variable is named', async () => {

@@ -1,5 +1,5 @@
 /** HTTP and TCP requests to a supervised program. They need neither a shell nor a command line. */
-import { request as requestHttp } from 'node:http';
+import { type ClientRequest, request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import { connect } from 'node:net';
 import { type Failure, type FailureSource, failureText } from '../../../../../lib/contract/instances.ts';
@@ -25,6 +25,7 @@ export type Action = (call: Call) => Promise<Fault | null>;
 
 type Outcome = Omit<Failure, 'source'> | null;
 
+const redirectsMax = 10;
 const bodyBytesMax = 65_536;
 const VARIABLE = /\$(?:\{([A-Za-z_]\w*)\}|([A-Za-z_]\w*))/g;
 
@@ -49,9 +50,20 @@ function expand(text: string, variables: Variables, encode: (value: string, at: 
   });
 }
 
-/** Passes with a status from 200 to 399, as in Kubernetes. Redirects are not followed. @throws Error if the URL is malformed */
-export function httpProbe(url: string): Action {
-  return httpAction('http-probe', 'GET', url, 400);
+/**
+ * Passes with a status from 200 to 399. As the kubelet does, it follows redirects on the same host, and passes with a warning at any other.
+ *
+ * @throws Error if the URL is malformed
+ */
+export function httpProbe(url: string, onWarning: (text: string) => void = () => undefined): Action {
+  let hasWarned = false;
+  return httpAction('http-probe', 'GET', url, 400, (from, to) => {
+    if (to.hostname === from.hostname && /^https?:$/.test(to.protocol)) return true;
+    if (!hasWarned)
+      onWarning('the HTTP probe is redirected to another host, and passes without proving anything: probe a path that responds by itself');
+    hasWarned = true;
+    return false;
+  });
 }
 
 /** Sends an empty POST, which succeeds with a 2xx status. @throws Error if the URL is malformed */
@@ -68,22 +80,41 @@ export function tcpProbe(address: string): Action {
   });
 }
 
-function httpAction(source: FailureSource, method: string, url: string, statusEnd: number): Action {
+function httpAction(
+  source: FailureSource,
+  method: string,
+  url: string,
+  statusEnd: number,
+  follows?: (from: URL, to: URL) => boolean,
+): Action {
   if (!/^https?:\/\//i.test(url) || !URL.canParse(url.replaceAll(VARIABLE, (_, _braced, _bare, at) => (url[at - 1] === ':' ? '1' : 'x'))))
     throw new Error('a URL starts with http:// or https://, such as http://127.0.0.1:$PORT/health');
   return action(source, (variables, settle) => {
-    const target = new URL(expandUrl(url, variables));
-    // A program's certificate names its public host, not the loopback address.
-    const options = { method, agent: false, rejectUnauthorized: !isLoopback(target.hostname.replaceAll(/[[\]]/g, '')) };
-    const request = (target.protocol === 'https:' ? requestHttps : requestHttp)(target, options, (response) => {
-      const status = response.statusCode ?? 0;
-      const outcome = status >= 200 && status < statusEnd ? null : status < 100 ? {} : { status };
-      // The body is read, because servers log an error for a response that they could not send.
-      response.on('error', settle).on('end', () => settle(outcome));
-      let bytes = 0;
-      response.on('data', (chunk: Buffer) => void ((bytes += chunk.length) > bodyBytesMax && settle(outcome)));
-    });
-    return request.on('error', settle).end();
+    const requests: ClientRequest[] = [];
+    const send = (target: URL): void => {
+      // A program's certificate names its public host, not the loopback address.
+      const options = { method, agent: false, rejectUnauthorized: !isLoopback(target.hostname.replaceAll(/[[\]]/g, '')) };
+      const request = (target.protocol === 'https:' ? requestHttps : requestHttp)(target, options, (response) => {
+        const {
+          statusCode: status = 0,
+          headers: { location },
+        } = response;
+        const next =
+          status >= 300 && status < 400 && location !== undefined && URL.canParse(location, target.href) ? new URL(location, target) : null;
+        if (next !== null && follows?.(target, next) === true) {
+          response.on('error', () => undefined).resume();
+          return requests.length > redirectsMax ? settle(new Error(`more than ${redirectsMax} redirects`)) : send(next);
+        }
+        const outcome = status >= 200 && status < statusEnd ? null : status < 100 ? {} : { status };
+        // The body is read, because servers log an error for a response that they could not send.
+        response.on('error', settle).on('end', () => settle(outcome));
+        let bytes = 0;
+        return void response.on('data', (chunk: Buffer) => void ((bytes += chunk.length) > bodyBytesMax && settle(outcome)));
+      });
+      requests.push(request.on('error', (error) => void (request === requests.at(-1) && settle(error))).end());
+    };
+    send(new URL(expandUrl(url, variables)));
+    return { destroy: () => requests.map((request) => request.destroy()) };
   });
 }
 

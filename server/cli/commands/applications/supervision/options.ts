@@ -18,7 +18,9 @@ export interface Supervision extends SupervisorOptions {
 export function supervisionOf(run: Run, starts: boolean): Supervision {
   const probes = [
     parsed(run, 'healthTcp', '--health-tcp', tcpProbe),
-    parsed(run, 'healthHttp', '--health-http', httpProbe),
+    parsed(run, 'healthHttp', '--health-http', (url) =>
+      httpProbe(url, (text) => void run.io.stderr.write(`confman: ${text}\n`).catch(() => undefined)),
+    ),
     parsed(run, 'healthCommand', '--health-command', (command) => commandProbe(command, run.io.cwd)),
   ].filter((probe) => probe !== null);
   const checked = probes.length > 0;
