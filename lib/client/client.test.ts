@@ -5,7 +5,7 @@ import { pause, systemEnvironment } from './environment.ts';
 import { isConfmanError } from './errors.ts';
 import { Session } from './session.ts';
 import { entry, failure } from './testing/samples.ts';
-import { problem, ScriptedServer, versioned } from './testing/scripted-server.ts';
+import { problem, type Scripted, ScriptedServer, versioned } from './testing/scripted-server.ts';
 import type { ConfmanClient } from './create-client.ts';
 import type { Fetch } from './fetch.ts';
 import type { ClientOptions, Notice } from './types.ts';
@@ -380,13 +380,23 @@ describe('ends', () => {
     expect(server.asked).toHaveLength(1);
   });
 
-  test('tells answers of strangers from those of nodes', async () => {
-    server.script(() => ({ status: 200, body: '<html>' }));
-    expect((await failure(client().config.get('app', 'k'))).code).toBe('invalid-answer');
-    server.script(() => ({ status: 404, body: '<html>' }));
-    expect(await failure(client().config.get('app', 'k'))).toMatchObject({ code: 'invalid-answer', status: 404, retryable: false });
-    server.script((_, number) => (number === 3 ? { status: 502, body: 'bad gateway' } : versioned(`${history}/1:1`, entry)));
-    expect((await client().config.get('app', 'k')).meta.attempts).toBe(2);
+  test.for([
+    { status: 404, body: '404 page not found' },
+    { status: 403, body: '<html>' },
+    { status: 302, headers: { location: '/login' } },
+    { status: 200, headers: { 'content-type': 'text/html' }, body: '<html>' },
+    { status: 200, headers: { 'content-type': 'text/plain' }, body: 'OK' },
+    { status: 502, body: 'bad gateway' },
+  ] as Scripted[])("takes a proxy's response for an outage of that endpoint: %j", async (foreign) => {
+    server.script(() => foreign);
+    other.script(() => versioned(`${history}/1:1`, entry));
+    expect(await failure(client().config.get('app', 'k'))).toMatchObject({ status: foreign.status, retryable: true });
+    expect((await client({ endpoints: [server.url, other.url] }).config.get('app', 'k')).meta.endpoint).toBe(other.url);
+  });
+
+  test('does not retry a request that is too large for a proxy', async () => {
+    server.script(() => ({ status: 413, body: '<html>' }));
+    expect(await failure(client().config.get('app', 'k'))).toMatchObject({ code: 'invalid-answer', status: 413, retryable: false });
   });
 
   test('carries the whole problem in its error', async () => {

@@ -80,13 +80,22 @@ export function errorOfAnswer(status: number, body: string, details: Omit<Confma
       retryable: problem.retryable,
     });
   }
-  // A proxy in front of the node also sends these statuses, without a problem document.
+  return foreignResponse(status, details);
+}
+
+/** A response of a proxy, a sign-in page or the like is an outage of its endpoint, unless it objects to the size of the request. */
+export function foreignResponse(status: number, details: Omit<ConfmanErrorDetails, 'status' | 'problem'>): ConfmanError {
   const gateway = status === 502 || status === 503 || status === 504;
-  return new ConfmanError(gateway ? 'unreachable' : 'invalid-answer', `the answer ${status} does not come from Confman`, {
+  return new ConfmanError(gateway ? 'unreachable' : 'invalid-answer', `the response ${status} does not come from Confman`, {
     ...details,
     status,
-    retryable: gateway,
+    retryable: status !== 413 && status !== 414 && status !== 431,
   });
+}
+
+/** Whether a node has responded with 404. That of a proxy says nothing about the route or its resource. */
+export function isNotFound(error: unknown): error is ConfmanError {
+  return isConfmanError(error) && error.status === 404 && error.problem !== null;
 }
 
 function readProblem(body: string): Problem | null {

@@ -92,7 +92,7 @@ export class Exchange {
    * @throws ConfmanError when no attempt succeeds
    */
   async call<T>(request: Request): Promise<Answer<T>> {
-    const { body, meta } = await this.raw(request);
+    const { body, meta } = await this.raw({ ...request, isJson: true });
     if (body === '') return { data: null as T, meta };
     try {
       // The types of the contract describe what a node sends; its own tests check them against the schemas.
@@ -346,6 +346,7 @@ export class Exchange {
       },
       body: request.body === undefined ? null : JSON.stringify(request.body),
       timeoutMs: (attemptMsOf(request) ?? this.timeouts.attemptMs) + (request.options.maxWaitMs ?? WAIT_MS_DEFAULT),
+      isJson: request.isJson,
       lasting: request.kind === 'write' && request.lasting === true,
       deadline,
       number,

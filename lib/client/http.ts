@@ -1,6 +1,6 @@
 /** Makes one attempt over HTTP: sends the request, follows redirects, reads the answer, and adds its token to the session. */
 import { hidePasswords } from '../kernel/hide-passwords.ts';
-import { errorOfAnswer, ConfmanError } from './errors.ts';
+import { errorOfAnswer, ConfmanError, foreignResponse } from './errors.ts';
 import { retryAfter } from './backoff.ts';
 import { startDeadline } from './deadline.ts';
 import { metaOfAnswer } from './meta.ts';
@@ -22,6 +22,8 @@ export interface Attempt {
   readonly body: string | null;
   readonly timeoutMs: number;
   readonly lasting?: boolean | undefined;
+  /** Whether a node responds with JSON, if with anything. */
+  readonly isJson?: boolean | undefined;
   readonly deadline: Deadline;
   /** Number of the attempt, counted from 1. */
   readonly number: number;
@@ -50,6 +52,8 @@ export async function attemptOnce(parts: HttpParts, attempt: Attempt): Promise<R
     const answer = await fetchFollowing(parts, attempt, limit.signal, attempt.lasting === true ? { lasting: true } : {});
     const body = await answer.text();
     observe(parts, answer);
+    if (answer.status < 300 && (isPage(answer) || (attempt.isJson === true && /^\s*[^\s[{]/.test(body))))
+      throw foreignResponse(answer.status, detailsOf(parts, answer, attempt));
     if ((answer.status >= 200 && answer.status < 300) || answer.status === 304)
       return { body, meta: metaOfAnswer(answer, attempt.endpoint, attempt.number) };
     throw errorOfAnswer(answer.status, body, detailsOf(parts, answer, attempt));
@@ -89,6 +93,10 @@ export async function openStream(parts: HttpParts, attempt: Attempt): Promise<Op
     const answer = await fetchFollowing(parts, attempt, lifetime.signal, { lasting: true });
     observe(parts, answer);
     if (answer.status !== 200) throw errorOfAnswer(answer.status, await answer.text(), detailsOf(parts, answer, attempt));
+    if (isPage(answer)) {
+      await answer.body?.getReader().cancel();
+      throw foreignResponse(answer.status, detailsOf(parts, answer, attempt));
+    }
     outer.addEventListener('abort', cut);
     return { answer, close };
   } catch (error) {
@@ -97,6 +105,11 @@ export async function openStream(parts: HttpParts, attempt: Attempt): Promise<Op
     opening.signal.removeEventListener('abort', cut);
     opening.close();
   }
+}
+
+/** The API sends no HTML. */
+function isPage({ headers }: FetchAnswer): boolean {
+  return headers.get('content-type')?.startsWith('text/html') === true;
 }
 
 async function fetchFollowing(

@@ -14,7 +14,7 @@ import type { Permit, PermitRequest } from '../contract/schemas/restarts.ts';
 import { linkedSignal } from '../kernel/on-abort.ts';
 import { pauseBefore } from './backoff.ts';
 import { pause } from './environment.ts';
-import { ConfmanError, isConfmanError } from './errors.ts';
+import { ConfmanError, isNotFound } from './errors.ts';
 import type { Exchange } from './exchange.ts';
 import type { Outage } from './instance/types.ts';
 import { type PendingWrite, type Switch, contains, digestOf, pacedParts, pendingWrites } from './switch.ts';
@@ -325,7 +325,7 @@ export class Permits {
     } catch (error) {
       // Nodes up to 0.2.0 do not have the route, and those up to 0.4.0 take no availability.
       const isUnknown = isUnknownField(error) && AVAILABILITIES.some((one) => one === body.status);
-      return isUnknown || (isConfmanError(error) && error.status === 404) ? 'none' : null;
+      return isUnknown || isNotFound(error) ? 'none' : null;
     }
   }
 }

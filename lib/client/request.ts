@@ -13,6 +13,8 @@ export interface ReadRequest {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly body?: unknown;
+  /** As `Attempt.isJson`. */
+  readonly isJson?: boolean | undefined;
   readonly options: ReadOptions;
   /** Whether a kept answer may be returned while the cluster is down. */
   readonly cacheable: boolean;
@@ -29,6 +31,8 @@ export interface WriteRequest {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly body?: unknown;
+  /** As `Attempt.isJson`. */
+  readonly isJson?: boolean | undefined;
   /** Options of the write; `ifMatch` and `ifNoneMatch` only where the route accepts them. */
   readonly options: ConditionalWriteOptions;
   /**

@@ -30,6 +30,8 @@ export function exitCodeOf(error: unknown): number {
     case 'unreachable':
     case 'deadline':
       return EXIT.unavailable;
+    case 'invalid-answer':
+      return error.retryable ? EXIT.unavailable : exitCodeOfStatus(error.status);
     case 'invalid-options':
     case 'invalid-name':
     case 'invalid-version-token':

@@ -1,6 +1,6 @@
 /** What commands need to know of inherited values. */
 import type { ConfmanClient } from '../../lib/client/create-client.ts';
-import { isConfmanError } from '../../lib/client/errors.ts';
+import { isConfmanError, isNotFound } from '../../lib/client/errors.ts';
 import type { InheritedOptions } from '../../lib/client/resources/inheritance.ts';
 import type { AnswerMeta, ReadOptions } from '../../lib/client/types.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
@@ -12,7 +12,7 @@ async function inheritedEntries(client: ConfmanClient, namespace: string, option
   try {
     return (await client.inheritance.list(namespace, options)).data.items;
   } catch (error) {
-    if (isConfmanError(error) && error.status === 404) return [];
+    if (isNotFound(error)) return [];
     throw error;
   }
 }
@@ -30,8 +30,7 @@ export async function readLayers(client: ConfmanClient, namespace: string, optio
     return { sources, entries: items };
   } catch (error) {
     // Nodes of earlier releases and agents lack the route or its parameter, and one page has a limit.
-    if (!isConfmanError(error) || !(error.status === 404 || error.code === 'invalid-parameter' || error.code === 'body-too-large'))
-      throw error;
+    if (!isNotFound(error) && !isConfmanError(error, 'invalid-parameter') && !isConfmanError(error, 'body-too-large')) throw error;
   }
   const { key } = options;
   const own =
@@ -50,7 +49,7 @@ async function ownEntry(client: ConfmanClient, namespace: string, key: string, r
   try {
     return [(await client.config.get(namespace, key, read)).data];
   } catch (error) {
-    if (isConfmanError(error) && error.status === 404) return [];
+    if (isNotFound(error)) return [];
     throw error;
   }
 }
