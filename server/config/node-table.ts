@@ -321,7 +321,7 @@ export const nodeTable = {
     placeholder: 'ENTRIES',
     parse: whole(0, 1_000_000_000),
     fallback: 50_000,
-    doc: 'Log entries kept from before the last checkpoint: a node that has missed no more than these needs no snapshot.',
+    doc: 'Log entries kept from before the last checkpoint: a node that has missed no more than these needs no snapshot. Of large entries fewer are kept: 64 MiB, or 1 KiB for each entry if that is more.',
   }),
   'compare-interval': duration(
     600_000,

@@ -50,6 +50,14 @@ export class GroupState implements GroupLog {
     return this.index.last;
   }
 
+  tailStart(last: number, bytesMax: number): number {
+    if (this.index.recordBytes <= bytesMax) return this.#base.index;
+    let start = Math.min(last, this.index.last);
+    for (let room = bytesMax; start > this.#base.index && this.index.bodyBytes(start) <= room; start -= 1)
+      room -= this.index.bodyBytes(start);
+    return start;
+  }
+
   term(index: number): number | 'compacted' | 'unavailable' {
     if (index === this.#base.index) return this.#base.term;
     if (index < this.#base.index) return 'compacted';

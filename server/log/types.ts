@@ -30,6 +30,8 @@ export interface GroupLog {
    * @throws LogCorruptionError if what is read is damaged
    */
   entries(lo: number, hi: number, bytesMax: number): readonly Entry[] | 'compacted' | 'unavailable';
+  /** The lowest index, from the base on, after which the stored entries up to `last` have at most `bytesMax`. */
+  tailStart(last: number, bytesMax: number): number;
   /** Drops entries up to `index` from memory, because nobody is expected to want them. They can still be read from disk. */
   release(index: number): void;
 }

@@ -12,6 +12,11 @@ export interface LogTailLimits {
 
 export const LOG_TAIL_LIMITS: LogTailLimits = { tailEntries: 50_000, followerEntriesMax: 200_000 };
 
+/** Entries can be large, so both limits also hold in bytes: this much for each entry that they allow, and at least the minimum. */
+const BYTES = { perEntry: 1024, min: 64 * 1024 * 1024 };
+
+const bytesFor = (entries: number): number => Math.max(BYTES.min, entries * BYTES.perEntry);
+
 /** The part of a replica that the cutter needs. */
 export interface CompactedReplica {
   readonly group: string;
@@ -59,17 +64,21 @@ export class LogCompactor {
 
   /** @param durable applied index of the checkpoint that has just been completed */
   cut(replica: CompactedReplica, durable: number, nowMs: number, tailEntries: number = this.#limits.tailEntries): void {
-    let keepFrom = durable - tailEntries;
+    const log = this.#log.group(replica.group);
+    const { followerEntriesMax } = this.#limits;
+    let keepFrom = Math.max(durable - tailEntries, log.tailStart(durable, bytesFor(tailEntries)));
     const { progress, lastIndex } = replica.status();
     for (const [id, { state, match, pendingSnapshot }] of progress ?? []) {
       const heardMs = this.#heard.get(replica.group)?.get(id) ?? -Infinity;
       // The log after a snapshot in flight is kept. Otherwise the follower would need another snapshot as soon as this one arrives. The
       // receiver may be too busy to be heard from; if it no longer takes the snapshot, the sender notices.
       if (state !== 'snapshot' && nowMs - heardMs > this.#contactMs) continue;
-      const needs = state === 'snapshot' ? pendingSnapshot : match;
-      keepFrom = Math.min(keepFrom, Math.max(needs, lastIndex - this.#limits.followerEntriesMax));
+      const needs =
+        state === 'snapshot'
+          ? pendingSnapshot
+          : Math.max(match, match < keepFrom ? log.tailStart(lastIndex, bytesFor(followerEntriesMax)) : 0);
+      keepFrom = Math.min(keepFrom, Math.max(needs, lastIndex - followerEntriesMax));
     }
-    const log = this.#log.group(replica.group);
     // An installed snapshot may be in force while its mark in the log is not durable yet. Until then the log does not belong to this state.
     const { index, term: appliedTerm } = replica.machine.applied();
     if (log.term(index) !== appliedTerm) return;
