@@ -1,8 +1,8 @@
 /** Creates the client of a command from the settings, the defaults of a local cluster, and the versions that earlier commands have seen. */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createClient } from '../../lib/client/create-client.ts';
 import { readFileIfAny } from '../../lib/client/node/atomic-file.ts';
+import { authoritiesIn } from '../../lib/client/node/certificate-authorities.ts';
 import { tokenIn } from '../../lib/client/node/token-file.ts';
 import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import { clientTable } from '../config/client-table.ts';
@@ -80,7 +80,7 @@ export async function connect({ flags, io, kind }: Pick<Run, 'flags' | 'io' | 'k
   const lost = new Set<string>();
   let isReplaced = false;
   let wasStale = false;
-  const { fetch, close } = httpFetch({ ca: values.ca === null ? undefined : readFileSync(values.ca, 'utf8') });
+  const { fetch, close } = httpFetch({ ca: values.ca === null ? undefined : authoritiesIn(values.ca) });
   const options: ClientOptions = {
     source: 'cli',
     headers: reader === null ? {} : { 'x-confman-client': reader.name },

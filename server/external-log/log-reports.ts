@@ -73,7 +73,7 @@ export class LogReports {
       cluster: { id: clusterId, lineage: lineages.at(-1)?.id ?? '', name: options.clusterName },
       electionTimeoutMs: options.staleAfterMs,
       startedMs: this.#startedMs,
-      reasons: () => [...nodeReasons(this.#facts()), ...this.#ownReasons()],
+      reasons: () => [...nodeReasons(this.#facts()), ...this.#ownReasons(), ...(this.#parts.options.certificateReasons?.() ?? [])],
       store: () => ({ reachable: this.#isWritable(), facts: this.#store, warnings: storeWarnings(this.#store) }),
     });
   }

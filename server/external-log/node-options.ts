@@ -1,3 +1,4 @@
+import type { Reason } from '../../lib/contract/cluster.ts';
 import type { ClockStore } from '../node/clock-reserve.ts';
 import type { CheckpointLimits } from '../node/snapshots/checkpoints.ts';
 import type { BackgroundCheckpoint } from '../node/snapshots/background-checkpoint.ts';
@@ -53,7 +54,13 @@ export interface LogNodeOptions {
   readonly createTransport: (handlers: PeerHandlers) => PeerTransport;
   readonly logger: Logger;
   readonly drawId: () => string;
-  readonly disk: () => { readonly freeBytes: number; readonly dataBytes: number; readonly full: boolean };
+  readonly disk: () => {
+    readonly freeBytes: number;
+    readonly dataBytes: number;
+    readonly full: boolean;
+    readonly limit?: string | undefined;
+  };
+  readonly certificateReasons?: (() => readonly Reason[]) | undefined;
   readonly observer: LogNodeObserver;
   readonly encryption?: EncryptionReporter | undefined;
   readonly relayServer: RelayServer;

@@ -84,12 +84,13 @@ async function start(): Promise<void> {
     logger,
     drawId: () => randomBytes(4).toString('hex'),
     disk: () => disk.state,
+    certificateReasons: () => files.certificates.reasons(),
     observer: {
       published: (group) => engine.publish(group),
       awaited: (group) => engine.awaited(group),
       reopened: (group, state) => {
         engine.opened(group, state);
-        disk.watchState(group, () => state.machine.sizeBytes());
+        disk.watchState(group, () => state.machine.usedBytes());
       },
       closed: (group) => {
         disk.forgetState(group);
@@ -118,6 +119,7 @@ async function start(): Promise<void> {
   engine.publish('default');
   onMainThreadMessage(
     settings,
+    files.certificates,
     engine,
     () => node.transport,
     async (graceMs) => {

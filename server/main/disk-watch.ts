@@ -7,6 +7,8 @@ export interface DiskState {
   readonly dataBytes: number;
   /** Whether writes that need space are refused. */
   readonly full: boolean;
+  /** The limit that is crossed, in words. */
+  readonly limit?: string | undefined;
 }
 
 const LOOK_MS = 500;
@@ -53,6 +55,14 @@ export class DiskWatch {
     this.#stopped = true;
   }
 
+  #crossed(freeBytes: number, stateBytes: number): string | undefined {
+    const mib = (bytes: number): string => `${Math.round((10 * bytes) / 2 ** 20) / 10} MiB`;
+    if (freeBytes < this.#reserveBytes) return `${mib(freeBytes)} of disk are free, and disk-reserve is ${mib(this.#reserveBytes)}`;
+    return stateBytes > this.#stateBytesMax
+      ? `the state has ${mib(stateBytes)}, and state-bytes-max is ${mib(this.#stateBytesMax)}`
+      : undefined;
+  }
+
   async #run(): Promise<void> {
     while (!this.#stopped) {
       await this.#look();
@@ -71,12 +81,13 @@ export class DiskWatch {
       const isSized = this.#looks % SIZE_EVERY === 0;
       const dataBytes = isSized ? await treeBytes(this.#dir) : this.#state.dataBytes;
       this.#looks += 1;
-      const full = freeBytes < this.#reserveBytes || stateBytes > this.#stateBytesMax;
+      const limit = this.#crossed(freeBytes, stateBytes);
+      const full = limit !== undefined;
       if (full !== this.#state.full) {
         const fields = { dir: this.#dir, freeBytes, reserveBytes: this.#reserveBytes, stateBytes, stateBytesMax: this.#stateBytesMax };
         this.#logger(full ? 'error' : 'info', full ? 'storage-full' : 'storage-recovered', fields);
       }
-      this.#state = { freeBytes, dataBytes, full };
+      this.#state = { freeBytes, dataBytes, full, limit };
     } catch {
       // A file may vanish between listing and looking, and a state may close in between. The next look then has the right sizes.
     }

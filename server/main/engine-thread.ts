@@ -21,6 +21,7 @@ import { createPeerTransport } from '../peers/transport.ts';
 import type { PeerHandlers, PeerTransport } from '../peers/types.ts';
 import { type DataDirectory, openDataDirectory } from './data-directory.ts';
 import { describeFailure } from './describe-failure.ts';
+import { CertificateWatch } from './certificate-watch.ts';
 import { DiskWatch } from './disk-watch.ts';
 import { PeerCertificates, readTls } from './peer-tls.ts';
 import type { ConsensusThreadData, FromConsensus, ToConsensus } from './thread-messages.ts';
@@ -71,6 +72,7 @@ export function transportOf({ settings, secret }: Pick<ConsensusThreadData, 'set
 export interface NodeFiles {
   readonly directory: DataDirectory;
   readonly disk: DiskWatch;
+  readonly certificates: CertificateWatch;
   readonly storage: FileStateStorage;
   readonly backgroundCheckpoint: BackgroundCheckpoint;
   readonly comparing: { readonly hashes: StateHashes; readonly everyMs: number };
@@ -94,6 +96,7 @@ export function openFiles({ settings, snapshotScript }: Pick<ConsensusThreadData
   };
   const closing = new AbortController();
   return {
+    certificates: new CertificateWatch(settings.id, logger),
     directory,
     disk,
     storage,
@@ -140,6 +143,7 @@ export function retentionOf({ historyKeep, auditKeepMs: auditMs }: NodeSettings)
 /** Carries out the orders of the main thread, and tells it that this thread has started. */
 export function onMainThreadMessage(
   settings: NodeSettings,
+  watch: CertificateWatch,
   engine: EngineHost,
   transport: () => PeerTransport,
   stop: (graceMs: number) => Promise<void>,
@@ -150,13 +154,17 @@ export function onMainThreadMessage(
     parentPort?.close();
   };
   const { peerTls: files, advertisePeer } = settings;
-  const certificates = files === null ? null : new PeerCertificates({ files, advertisePeer, transport, logger });
+  const certificates =
+    files === null
+      ? null
+      : new PeerCertificates({ files, advertisePeer, transport, logger, onUsed: (cert) => watch.use('peer-tls-cert', cert) });
   parentPort?.on('message', (message: ToConsensus) => {
     switch (message.type) {
       case 'connect':
         postToMainThread({ type: 'connected', id: message.id, init: engine.connect(message.port) });
         return;
       case 'reload-tls':
+        if (message.publicCertificate !== null) watch.use('tls-cert', message.publicCertificate);
         void certificates?.reload();
         return;
       case 'stop':

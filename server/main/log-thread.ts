@@ -57,11 +57,12 @@ async function start(): Promise<void> {
     logger,
     drawId: () => randomBytes(4).toString('hex'),
     disk: () => disk.state,
+    certificateReasons: () => files.certificates.reasons(),
     observer: {
       published: (group) => engine.publish(group),
       reopened: (group, state) => {
         engine.opened(group, state);
-        disk.watchState(group, () => state.machine.sizeBytes());
+        disk.watchState(group, () => state.machine.usedBytes());
       },
       membersChanged: () => engine.membersChanged(node.group.members()),
       fatal,
@@ -97,6 +98,7 @@ async function start(): Promise<void> {
   engine.publish(DEFAULT_GROUP);
   onMainThreadMessage(
     settings,
+    files.certificates,
     engine,
     () => node.transport,
     async (graceMs) => {

@@ -1,11 +1,11 @@
 /** The public HTTP port. It answers requests to the API itself, and passes all others to the web thread. */
-import { readFileSync } from 'node:fs';
 import { createServer as createHttp, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createHttps, type Server as HttpsServer } from 'node:https';
 import type { FastifyInstance } from 'fastify';
 import type { NodeSettings } from '../config/node-settings.ts';
 import { answerClientError } from '../http/client-error.ts';
 import { HTTP_SERVER_OPTIONS } from '../http/limits.ts';
+import { type PublicTls, readPublicTls, replacementFault } from './public-tls.ts';
 import { RequestBatches } from './request-batches.ts';
 import type { WebProxy } from './web-proxy.ts';
 
@@ -41,6 +41,7 @@ function isReadable(url: string): boolean {
 export class PublicServer {
   readonly #server: Server | HttpsServer;
   readonly #settings: NodeSettings;
+  #tls: PublicTls | null;
 
   constructor({ settings, api, web, connectionsMax, onRefused }: PublicServerOptions) {
     this.#settings = settings;
@@ -61,8 +62,8 @@ export class PublicServer {
       else batches.add(request.socket, () => api.routing(request, response));
     };
     const options = { ...HTTP_SERVER_OPTIONS, keepAliveTimeout: settings.keepAliveMs };
-    this.#server =
-      settings.tls === null ? createHttp(options, handle) : createHttps({ ...options, ...readCertificate(settings.tls) }, handle);
+    this.#tls = settings.tls === null ? null : readPublicTls(settings.tls);
+    this.#server = this.#tls === null ? createHttp(options, handle) : createHttps({ ...options, ...this.#tls }, handle);
     this.#server.maxConnections = connectionsMax;
     this.#server.on('connection', () => batches.accepted());
     this.#server.on('drop', onRefused);
@@ -82,10 +83,20 @@ export class PublicServer {
     });
   }
 
-  /** Uses new certificates for new connections. */
+  /** The certificate that new connections get, in PEM. */
+  get certificate(): string | null {
+    return this.#tls?.cert.toString() ?? null;
+  }
+
+  /** Uses new certificates for new connections. @throws if they are unusable; the current ones stay then */
   reloadTls(): void {
-    if (this.#settings.tls !== null && 'setSecureContext' in this.#server)
-      this.#server.setSecureContext(readCertificate(this.#settings.tls));
+    const { tls, advertiseUrl } = this.#settings;
+    if (tls === null || this.#tls === null || !('setSecureContext' in this.#server)) return;
+    const next = readPublicTls(tls);
+    const fault = replacementFault(this.#tls, next, advertiseUrl, Date.now());
+    if (fault !== null) throw new Error(fault);
+    this.#server.setSecureContext(next);
+    this.#tls = next;
   }
 
   /** Accepts no new connections, and waits at most `graceMs` for open requests. */
@@ -98,8 +109,4 @@ export class PublicServer {
     await closed;
     clearTimeout(timer);
   }
-}
-
-function readCertificate(tls: NonNullable<NodeSettings['tls']>): { readonly cert: Buffer; readonly key: Buffer } {
-  return { cert: readFileSync(tls.certFile), key: readFileSync(tls.keyFile) };
 }

@@ -17,6 +17,8 @@ import type { Keyring } from '../encryption/keyring.ts';
 const HAND_OVER_MS = 2_000;
 const DRAIN_MS = 5_000;
 const TLS_LOOK_MS = 5_000;
+/** A refused certificate may be valid only from a moment that this clock has not reached. */
+const TLS_RETRY_MS = 60_000;
 /** Time between two lines of the log about connections that are refused. */
 const REFUSALS_MS = 60_000;
 
@@ -92,20 +94,27 @@ export async function runNode(settings: NodeSettings, keyring: Keyring, events: 
   await server.listen();
   logger.info({ url: settings.advertiseUrl, data: settings.data }, 'listening');
 
-  const unwatch = watchCertificates(settings, () => {
-    threads.reloadTls();
+  if (server.certificate !== null) threads.reloadTls(server.certificate);
+  let refusal: string | null = null;
+  const reloadTls = (): void => {
     try {
       server.reloadTls();
+      refusal = null;
       logger.info('tls-reloaded');
     } catch (error) {
-      logger.error({ error: String(error) }, 'tls-not-reloaded');
+      if (refusal !== String(error)) logger.error({ error: String(error) }, 'tls-not-reloaded');
+      refusal = String(error);
     }
-  });
+    threads.reloadTls(server.certificate);
+  };
+  const unwatch = watchCertificates(settings, reloadTls);
+  const retrying = setInterval(() => void (refusal !== null && reloadTls()), TLS_RETRY_MS).unref();
 
   let stopping: Promise<void> | null = null;
   const stop = async (): Promise<void> => {
     logger.info('stopping');
     unwatch();
+    clearInterval(retrying);
     const drained = server.close(DRAIN_MS);
     // Closing the API ends event streams and waiting requests, so that the public port can close.
     await api.close();

@@ -126,8 +126,9 @@ export class NodeThreads {
     this.#consensus.postMessage(message, [...transfer]);
   }
 
-  reloadTls(): void {
-    this.#send({ type: 'reload-tls' });
+  /** @param publicCertificate the one that the public port uses */
+  reloadTls(publicCertificate: string | null): void {
+    this.#send({ type: 'reload-tls', publicCertificate });
   }
 
   /** Hands leadership over, ends the consensus thread and waits for it. */

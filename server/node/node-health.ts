@@ -11,7 +11,7 @@ export interface NodeFacts {
   /** Groups of this node; null while it is no member of a cluster. */
   readonly groups: Pick<NodeGroups, 'groups' | 'machine' | 'quarantineReason'> | null;
   readonly view: ReplicaView;
-  readonly disk: { readonly freeBytes: number; readonly full: boolean };
+  readonly disk: { readonly freeBytes: number; readonly full: boolean; readonly limit?: string | undefined };
   /** Distance by which a clock of the cluster has been ahead of this node's for a while. */
   readonly clockAheadMs: number;
   readonly readyLagEntriesMax: number;
@@ -36,8 +36,8 @@ export function nodeReasons({ node, groups, disk, clockAheadMs }: NodeFacts): re
     reasons.push({
       code: 'storage-full',
       node,
-      text: `Storage of ${node} is nearly full (${Math.floor(disk.freeBytes / 2 ** 20)} MiB of disk free): while it leads, writes that take space are refused.`,
-      help: 'Free disk space, delete entries, or adjust disk-reserve or state-bytes-max. Reads and deletes continue.',
+      text: `Storage of ${node} is nearly full${disk.limit === undefined ? '' : ` (${disk.limit})`}: while it leads, writes that take space are refused.`,
+      help: 'For disk-reserve, free or add disk space. For state-bytes-max, raise it, or delete entries: their values count until history-keep expires them. Reads and deletes continue.',
     });
   }
   if (clockAheadMs > CLOCK_LIMITS.warnMs) {

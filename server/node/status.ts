@@ -72,9 +72,11 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
   const nodes = input.members.map((member) => nodeRow(input, member));
   const groups = input.groups.map((group) => groupStatus(input, group));
   const cutOff = cutOffReason(input.self, nodes, groups);
+  const reported = freshReports(input).flatMap(({ reasons: own }) => own);
+  const isWarning = ({ code }: Reason): boolean => code === 'certificate-expiring';
   const reasons = [
     ...(cutOff === null ? [] : [cutOff]),
-    ...freshReports(input).flatMap(({ reasons: own }) => own),
+    ...reported.filter((reason) => !isWarning(reason)),
     ...(cutOff === null ? groups.flatMap((group) => staleReasons(group, input.self, input.electionTimeoutMs)) : []),
     // A node that is cut off cannot tell why the others are silent.
     ...nodeReasons(nodes, input).filter(({ code }) => cutOff === null || !/^node-(?:suspect|unreachable)$/.test(code)),
@@ -82,6 +84,7 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
   ];
   // Reasons that only inform do not change the verdict.
   const news = [
+    ...reported.filter(isWarning),
     ...nodes.flatMap((node) => joiningReasons(node, groups)),
     ...groups.flatMap(changeReasons),
     ...unusedKeyReasons(input, groups),

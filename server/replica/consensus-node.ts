@@ -146,7 +146,7 @@ export class ConsensusNode implements NodeServices {
       pause: (ms) => this.#pause(ms),
       signal: this.#stop.signal,
       lab: this.#lab,
-      reasons: () => nodeReasons(this.#facts()),
+      reasons: () => [...nodeReasons(this.#facts()), ...(this.#options.certificateReasons?.() ?? [])],
     });
     this.#serving = serving;
     await serving.open();

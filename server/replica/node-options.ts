@@ -1,3 +1,4 @@
+import type { Reason } from '../../lib/contract/cluster.ts';
 import type { PeerHandlers, PeerTransport } from '../peers/types.ts';
 import type { LogStore } from '../log/types.ts';
 import type { CheckpointLimits } from '../node/snapshots/checkpoints.ts';
@@ -45,7 +46,13 @@ export interface ConsensusNodeOptions {
   readonly logger: Logger;
   readonly drawId: () => string;
   /** Free and used bytes of the disk, which the caller measures at intervals. */
-  readonly disk: () => { readonly freeBytes: number; readonly dataBytes: number; readonly full: boolean };
+  readonly disk: () => {
+    readonly freeBytes: number;
+    readonly dataBytes: number;
+    readonly full: boolean;
+    readonly limit?: string | undefined;
+  };
+  readonly certificateReasons?: (() => readonly Reason[]) | undefined;
   readonly observer: HostObserver;
   readonly encryption?: EncryptionReporter | undefined;
   readonly relayServer: RelayServer;

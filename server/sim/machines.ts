@@ -89,6 +89,7 @@ class SqliteSimMachine implements SimMachine {
   walBytes = (): number => this.#inner.walBytes();
   hash = (): string => this.#inner.hash();
   sizeBytes = (): number => this.#inner.sizeBytes();
+  usedBytes = (): number => this.#inner.usedBytes();
   close = (): void => this.#inner.close();
 }
 
@@ -234,6 +235,7 @@ class ReferenceMachine implements SimMachine {
   checkpoint = (): number | null => this.#applied.index;
   walBytes = (): number => 0;
   sizeBytes = (): number => 0;
+  usedBytes = (): number => 0;
   close = (): void => undefined;
 }
 

@@ -331,5 +331,6 @@ class WatchedMachine implements StateMachine {
   isSweeping = (): boolean => this.inner.isSweeping();
   hash = (): string => this.inner.hash();
   sizeBytes = (): number => this.inner.sizeBytes();
+  usedBytes = (): number => this.inner.usedBytes();
   close = (): void => undefined;
 }

@@ -272,9 +272,17 @@ export class SqliteStateMachine implements StateMachine {
   }
 
   sizeBytes(): number {
-    // The size is read twice a second for every group of the node.
-    this.#pages ??= this.#connection.sqlite.pragma('page_count', { simple: true }) as number;
+    return this.#count('page_count') * this.#pageBytes;
+  }
+
+  usedBytes(): number {
+    // This is read twice a second for every group of the node.
+    this.#pages ??= this.#count('page_count') - this.#count('freelist_count');
     return this.#pages * this.#pageBytes;
+  }
+
+  #count(pragma: string): number {
+    return this.#connection.sqlite.pragma(pragma, { simple: true }) as number;
   }
 
   /** The whole state as the bytes of a database file, for `open`. */

@@ -344,6 +344,8 @@ export interface StateMachine {
   /** SHA-256 over content and applied position in hexadecimal. Replicas at the same position have the same hash. */
   hash(): string;
   sizeBytes(): number;
+  /** The size without the free pages, which later writes reuse. */
+  usedBytes(): number;
   /** Path of the live database, for readers and copies; null in memory. */
   readonly path: string | null;
   close(): void;

@@ -30,14 +30,24 @@ function certificatesIn(path: string | undefined): readonly string[] {
   }
 }
 
+/** Certificates in PEM, or a function that returns the current ones. */
+export type Authorities = string | (() => string);
+
+/** Follows a file. While that is missing or has no certificate, as during its replacement, the earlier content stays. @throws if it is missing now */
+export function authoritiesIn(file: string): Authorities {
+  let known = readFileSync(file, 'utf8');
+  return () => (known = certificatesIn(file).join('\n') || known);
+}
+
 const contexts = new Map<string, tls.SecureContext>();
 
 /**
  * Returns the TLS context for all connections. It is made only once, because reading so many certificates takes longer than a handshake.
  *
- * @param ca the only authorities to trust; undefined for those of the system
+ * @param authorities the only authorities to trust; undefined for those of the system
  */
-export function trustOf(ca: string | undefined): tls.SecureContext {
+export function trustOf(authorities: Authorities | undefined): tls.SecureContext {
+  const ca = typeof authorities === 'function' ? authorities() : authorities;
   const name = ca ?? `${process.env['SSL_CERT_FILE']} ${process.env['NODE_EXTRA_CA_CERTS']}`;
   let context = contexts.get(name);
   if (context === undefined) {

@@ -16,8 +16,8 @@ export interface NodeClientOptions extends Omit<ClientOptions, 'fetch' | 'cache'
    * default, if there is no key, is the file that `CONFMAN_TOKEN_FILE` names.
    */
   readonly tokenFile?: string | undefined;
-  /** Certificate authorities (PEM) that have signed the nodes' certificates. */
-  readonly ca?: string | undefined;
+  /** Certificate authorities (PEM) that have signed the nodes' certificates. A function is called before each request. */
+  readonly ca?: string | (() => string) | undefined;
   /** Name of this program in the list of readers: letters, digits and `_.:@/+-`. By default host and process id. */
   readonly name?: string | undefined;
 }

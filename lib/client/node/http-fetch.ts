@@ -2,9 +2,10 @@
 import { Agent as HttpAgent, request as requestHttp } from 'node:http';
 import { Agent as HttpsAgent, request as requestHttps } from 'node:https';
 import { toFetchAnswer } from './answer.ts';
-import { trustOf } from './certificate-authorities.ts';
+import { type Authorities, trustOf } from './certificate-authorities.ts';
 import { untilAborted } from './until-aborted.ts';
 import type { IncomingMessage } from 'node:http';
+import type { SecureContext } from 'node:tls';
 import type { Fetch } from '../fetch.ts';
 
 export interface NodeFetch {
@@ -16,16 +17,21 @@ export interface NodeFetch {
 export interface NodeFetchOptions {
   /** Most connections for requests. Streams have connections of their own, which do not count. */
   readonly connectionsMax?: number | undefined;
-  /** Certificate authorities (PEM) to trust instead of the system's. */
-  readonly ca?: string | undefined;
+  /** Certificate authorities (PEM) to trust instead of the system's. A function is called before each request. */
+  readonly ca?: Authorities | undefined;
 }
 
 export function httpFetch(options: NodeFetchOptions = {}): NodeFetch {
   const settings = { keepAlive: true, maxSockets: options.connectionsMax ?? 64 };
   const http = new HttpAgent(settings);
-  let https: HttpsAgent | null = null;
+  const https = new Map<SecureContext, HttpsAgent>();
   /** Returns the agent for HTTPS. It is made at the first request, because most commands make none. */
-  const secureAgent = (): HttpsAgent => (https ??= new HttpsAgent({ ...settings, secureContext: trustOf(options.ca) }));
+  const secureAgent = (): HttpsAgent => {
+    const secureContext = trustOf(options.ca);
+    const agent = https.get(secureContext) ?? new HttpsAgent({ ...settings, secureContext });
+    https.set(secureContext, agent);
+    return agent;
+  };
   const fetch: Fetch = async (url, init) => {
     const secure = url.startsWith('https:');
     const { method, headers, body, signal, lasting } = init;
@@ -50,7 +56,7 @@ export function httpFetch(options: NodeFetchOptions = {}): NodeFetch {
     fetch,
     close: () => {
       http.destroy();
-      https?.destroy();
+      for (const agent of https.values()) agent.destroy();
       return Promise.resolve();
     },
   };

@@ -3,6 +3,7 @@ import { Agent } from 'undici';
 import { toFetchAnswer } from './answer.ts';
 import { trustOf } from './certificate-authorities.ts';
 import { untilAborted } from './until-aborted.ts';
+import type { SecureContext } from 'node:tls';
 import type { Fetch } from '../fetch.ts';
 import type { NodeFetch, NodeFetchOptions } from './http-fetch.ts';
 
@@ -10,24 +11,24 @@ import type { NodeFetch, NodeFetchOptions } from './http-fetch.ts';
 const CONNECT_MS_MAX = 5_000;
 
 export function undiciFetch(options: NodeFetchOptions = {}): NodeFetch {
-  const agentWith = (connections: number | null, secure: boolean): Agent =>
+  const agentWith = (connections: number | null, secureContext: SecureContext | null): Agent =>
     new Agent({
       connections,
       // The client itself limits every wait, and event streams have no time limit.
       headersTimeout: 0,
       bodyTimeout: 0,
-      connect: { timeout: CONNECT_MS_MAX, ...(secure ? { secureContext: trustOf(options.ca) } : {}) },
+      connect: { timeout: CONNECT_MS_MAX, ...(secureContext === null ? {} : { secureContext }) },
     });
-  const agents = new Map<string, Agent>();
+  const agents = new Map<SecureContext | null, { readonly requests: Agent; readonly streams: Agent }>();
   /**
    * Returns the agent for a request. A stream occupies its connection for as long as it lasts, so streams have agents without a limit on
    * connections.
    */
   const agentFor = (secure: boolean, lasting: boolean): Agent => {
-    const name = `${secure} ${lasting}`;
-    const agent = agents.get(name) ?? agentWith(lasting ? null : (options.connectionsMax ?? 64), secure);
-    agents.set(name, agent);
-    return agent;
+    const trust = secure ? trustOf(options.ca) : null;
+    const pair = agents.get(trust) ?? { requests: agentWith(options.connectionsMax ?? 64, trust), streams: agentWith(null, trust) };
+    agents.set(trust, pair);
+    return lasting ? pair.streams : pair.requests;
   };
   const fetch: Fetch = async (url, init) => {
     const { origin, pathname, search, protocol } = new URL(url);
@@ -40,7 +41,7 @@ export function undiciFetch(options: NodeFetchOptions = {}): NodeFetch {
   return {
     fetch,
     close: async () => {
-      await Promise.all([...agents.values()].map(async (agent) => agent.destroy()));
+      await Promise.all([...agents.values()].flatMap(({ requests, streams }) => [requests.destroy(), streams.destroy()]));
     },
   };
 }

@@ -27,6 +27,10 @@ interface Identity {
 /** Flaws that a certificate is to have. */
 interface Flaws {
   readonly expired?: boolean;
+  /** End of its validity, in place of the year 2999. */
+  readonly untilMs?: number;
+  /** Whether it names another address than 127.0.0.1. */
+  readonly otherHost?: boolean;
   /** Whether it is good for servers only: its extended key usages leave out the client. */
   readonly serverOnly?: boolean;
 }
@@ -35,13 +39,13 @@ function certificate(
   subject: Identity,
   issuer: { readonly commonName: string; readonly privateKey: KeyObject },
   authority: boolean,
-  { expired = false, serverOnly = false }: Flaws = {},
+  { expired = false, untilMs = Date.UTC(2999, 0), otherHost = false, serverOnly = false }: Flaws = {},
 ): string {
   const extensions = authority
     ? [extension('551d13', sequence(TRUE), true)]
     : [
         // subjectAltName: IP 127.0.0.1
-        extension('551d11', sequence(der(0x87, Buffer.of(127, 0, 0, 1)))),
+        extension('551d11', sequence(der(0x87, Buffer.of(127, 0, 0, otherHost ? 2 : 1)))),
         ...(serverOnly ? [extension('551d25', sequence(oid('2b06010505070301')))] : []),
       ];
   const body = sequence(
@@ -49,7 +53,7 @@ function certificate(
     der(0x02, Buffer.concat([Buffer.of(1), randomBytes(8)])),
     ECDSA_SHA256,
     nameOf(issuer.commonName),
-    sequence(time('20200101000000Z'), time(expired ? '20200102000000Z' : '29990101000000Z')),
+    sequence(time('20200101000000Z'), time(expired ? '20200102000000Z' : new Date(untilMs).toISOString().replaceAll(/[-:T]|\.\d+/g, ''))),
     nameOf(subject.commonName),
     subject.publicKey.export({ type: 'spki', format: 'der' }),
     der(0xa3, sequence(...extensions)),

@@ -24,6 +24,7 @@ export async function runConfigCheck(argv: readonly string[], io: Io): Promise<n
     checkCertificates(settings);
     const { checkPeerCertificate } = await import('../../../main/peer-tls.ts');
     await checkPeerCertificate(settings);
+    (await import('../../../main/public-tls.ts')).checkPublicCertificate(settings);
     await show(io, format, nodeTable, resolved);
     const marked = secretBomAdvice(settings.clusterSecret);
     if (marked !== null) await io.stderr.write(`confman: ${marked}\n`);

@@ -1,6 +1,6 @@
 /** Opens the view of one namespace for `run` or `render`, and logs what happens to it. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { isConfmanError } from '../../../../../lib/client/errors.ts';
+import { type ConfmanError, isConfmanError } from '../../../../../lib/client/errors.ts';
 import { CommandError, EXIT, explain } from '../../../exit.ts';
 import type { ConfmanClient } from '../../../../../lib/client/create-client.ts';
 import type { SubscribeOptions, View } from '../../../../../lib/client/view/view.ts';
@@ -47,28 +47,38 @@ export async function subscribe(
   }
 }
 
-/** Logs one line when a view stops being updated or its access is refused, and one when it recovers. */
+/** Logs a line when a view stops being updated, one for each further kind of cause, and one when it recovers. */
 export function logStatus(view: View, closed: AbortSignal, onNotice: (text: string) => void): void {
   const { namespace } = view;
-  const statusOf = ({ error }: View): string => (error === null ? 'live' : error.retryable ? 'unavailable' : error.code);
-  let logged = statusOf(view);
+  const logged = new Set(view.error === null ? [] : [kindOf(view.error)]);
   let timer: NodeJS.Timeout | undefined;
   const log = (): void => {
-    timer = undefined;
-    if (closed.aborted || statusOf(view) === logged) return;
-    logged = statusOf(view);
-    if (view.error === null) onNotice(`${namespace}: receiving updates again`);
-    else onNotice(`${namespace}: receiving no updates, the current values stay in use: ${reasonOf(view.error)}`);
+    const { error } = view;
+    // The view reports no change of the cause, so an outage is looked at until it ends.
+    clearTimeout(timer);
+    timer = error === null || closed.aborted ? undefined : setTimeout(log, staleMs).unref();
+    if (closed.aborted || (error === null ? logged.size === 0 : logged.has(kindOf(error)))) return;
+    if (error === null) logged.clear();
+    else logged.add(kindOf(error));
+    if (error === null) onNotice(`${namespace}: receiving updates again`);
+    else onNotice(`${namespace}: receiving no updates, the current values stay in use: ${reasonOf(error)}`);
   };
   view.onStatus(() => {
     if (view.error === null) log();
     else timer ??= setTimeout(log, staleMs).unref();
   });
   if (view.error === null) return;
+  log();
   const { fromCache, confirmedAtMs } = view.snapshot();
   onNotice(
     `${namespace}: using the ${fromCache ? 'last known good ' : ''}values of ${new Date(confirmedAtMs).toISOString()}: ${reasonOf(view.error)}`,
   );
+}
+
+/** A certificate or a proxy needs another repair than a node that is down. */
+function kindOf({ code, retryable, message }: ConfmanError): string {
+  if (!retryable || code === 'invalid-answer') return code;
+  return /certificate/i.test(message) ? 'certificate' : 'unavailable';
 }
 
 /** An outage is logged in one line, without the hints for a first connection. */

@@ -1,0 +1,84 @@
+/** Certificates that are renewed, expire, or get another authority, under a running node and its clients. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { TestAuthority } from '../../server/peers/testing/certificates.ts';
+import { confman } from '../cluster/cli.ts';
+import { RealCluster } from '../cluster/cluster.ts';
+import type { NodeProcess } from '../cluster/node-process.ts';
+import { until } from '../cluster/until.ts';
+import { CLI } from '../rollouts/fleet.ts';
+
+const DAY_MS = 86_400_000;
+
+async function secured(authority: TestAuthority, flaws?: Parameters<TestAuthority['issue']>[1]) {
+  const cluster = await RealCluster.prepare({ nodes: 1 });
+  onTestFinished(async () => cluster.stop());
+  const node = cluster.nodes[0] as NodeProcess;
+  const [certFile = '', keyFile = '', caFile = ''] = ['tls.crt', 'tls.key', 'ca.pem'].map((name) => join(cluster.folder, name));
+  const install = ({ cert, key }: { cert: string; key: string }): void => {
+    writeFileSync(keyFile, key, { mode: 0o600 });
+    writeFileSync(certFile, cert);
+  };
+  install(authority.issue('n1', flaws));
+  writeFileSync(caFile, authority.ca);
+  const files = ['--tls-cert', certFile, '--tls-key', keyFile];
+  node.spec = { ...node.spec, ca: authority.ca, url: node.url.replace('http:', 'https:'), flags: [...node.spec.flags, ...files] };
+  node.start();
+  await cluster.ready();
+  const env = { CONFMAN_ENDPOINT: node.url, CONFMAN_KEY: cluster.adminKey, CONFMAN_CA: caFile, XDG_STATE_HOME: cluster.folder };
+  return { cluster, node, install, caFile, files, env };
+}
+
+test('a node warns before its certificate expires, and keeps it until the replacement is valid', async () => {
+  const authority = new TestAuthority();
+  const { node, install, files, env } = await secured(authority, { untilMs: Date.now() + 3 * DAY_MS });
+  const refusals = (): string => JSON.stringify(node.logged('tls-not-reloaded'));
+  const warned = { code: 0, out: expect.stringContaining('tls-cert of n1 expires') as string };
+  expect(await confman(['status', '--check'], env)).toMatchObject(warned);
+  expect(node.logged('certificate-expiring')).toHaveLength(1);
+
+  install(authority.issue('n1', { expired: true }));
+  await until('the expired one is refused', () => refusals().includes('expired'));
+  expect(await confman(['config', 'check', '--id', 'n1', ...files])).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('expired') as string,
+  });
+  install(authority.issue('n1', { otherHost: true }));
+  await until('the one for another host is refused', () => refusals().includes('127.0.0.1'));
+  expect([node.logged('tls-reloaded'), await confman(['status', '--check'], env)]).toMatchObject([[], warned]);
+
+  install(authority.issue('n1'));
+  await until('the warning ends', async () => !(await confman(['status'], env)).out.includes('expires'));
+  expect(node.logged('tls-reloaded')).not.toEqual([]);
+});
+
+test('a running client says why it cannot verify a node, and recovers when its CA file is replaced', async () => {
+  const [old, next] = [new TestAuthority(), new TestAuthority()];
+  const { cluster, node, install, caFile, env } = await secured(old);
+  await cluster.put(node, 'shop', 'V', 'before');
+  const program = [process.execPath, '-e', 'console.log(process.env.V); process.stdin.on("end", process.exit).resume()'];
+  const client = spawn(process.execPath, [CLI, 'run', '-n', 'shop', '--', ...program], { env: env as unknown as NodeJS.ProcessEnv });
+  const closed = once(client, 'close');
+  onTestFinished(async () => {
+    client.kill();
+    await closed;
+  });
+  let said = '';
+  for (const stream of [client.stdout, client.stderr]) stream.on('data', (chunk: Buffer) => (said += chunk.toString()));
+  await until('the program runs', () => said.includes('before'));
+
+  await node.terminate();
+  await until('the outage is logged', () => said.includes('receiving no updates'));
+  install(next.issue('n1'));
+  node.spec = { ...node.spec, ca: next.ca };
+  node.start();
+  await cluster.ready();
+  await cluster.put(node, 'shop', 'V', 'after');
+  await until('the certificate is named', () => said.includes('certificate'));
+  writeFileSync(caFile, old.ca + next.ca);
+  await until('the program has the new value', () => /^after$/m.test(said));
+  expect(said).toContain('receiving updates again');
+});

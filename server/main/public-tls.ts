@@ -1,0 +1,38 @@
+/** The certificate of the public port, as its files have it. */
+import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import type { NodeSettings } from '../config/node-settings.ts';
+import { SettingsError } from '../config/sources.ts';
+
+export interface PublicTls {
+  readonly cert: Buffer;
+  readonly key: Buffer;
+}
+
+/** @throws the error of the file system if a file cannot be read */
+export function readPublicTls({ certFile, keyFile }: NonNullable<NodeSettings['tls']>): PublicTls {
+  return { cert: readFileSync(certFile), key: readFileSync(keyFile) };
+}
+
+function validityFault({ validFrom, validTo }: X509Certificate, nowMs: number): string | null {
+  if (nowMs < Date.parse(validFrom)) return `the certificate is valid only from ${new Date(validFrom).toISOString()}`;
+  return nowMs > Date.parse(validTo) ? `the certificate has expired on ${new Date(validTo).toISOString()}` : null;
+}
+
+/** @throws SettingsError if clients would refuse the certificate for its dates */
+export function checkPublicCertificate({ tls }: Pick<NodeSettings, 'tls'>): void {
+  const fault = tls === null ? null : validityFault(new X509Certificate(readPublicTls(tls).cert), Date.now());
+  if (fault !== null) throw new SettingsError([`tls-cert: ${fault}`]);
+}
+
+/** Says why clients would refuse the next certificate; null if it is no worse than the current one. A proxy may use other names. */
+export function replacementFault(current: PublicTls, next: PublicTls, advertiseUrl: string, nowMs: number): string | null {
+  const [before, after] = [new X509Certificate(current.cert), new X509Certificate(next.cert)];
+  const host = new URL(advertiseUrl).hostname.replaceAll(/[[\]]/g, '');
+  const covers = (one: X509Certificate): boolean => (isIP(host) === 0 ? one.checkHost(host) : one.checkIP(host)) !== undefined;
+  return (
+    validityFault(after, nowMs) ??
+    (covers(before) && !covers(after) ? `the certificate does not cover ${host}, the host of advertise-url` : null)
+  );
+}
