@@ -22,6 +22,8 @@ import { isUnknownField } from './view/reporter.ts';
 
 export type WaitReason = 'waiting' | 'held' | 'unreachable';
 
+type OnDelay = (state: 'waiting' | 'held') => void;
+
 export interface PermitOptions {
   /** By default `unnamed`. */
   readonly service?: string | undefined;
@@ -84,9 +86,10 @@ export class Permits {
    * Resolves when the program may switch. A program that is failing, or still has its permit, may do so at once. The permit is renewed
    * until `release`, `fail` or `close`.
    *
+   * @param onDelay called with each response that delays the switch
    * @throws ConfmanError `aborted`
    */
-  async acquire(change: Switch, signal?: AbortSignal): Promise<void> {
+  async acquire(change: Switch, signal?: AbortSignal, onDelay?: OnDelay): Promise<void> {
     const holding = this.#holding;
     this.#failed = null;
     const earlier = holding === null ? [] : pacedParts({ ...change, from: holding.origin });
@@ -106,7 +109,7 @@ export class Permits {
     const waiting = linkedSignal(this.#closed.signal, ...(signal === undefined ? [] : [signal]));
     const delay = (this.#delay = this.#nextDelay(target));
     try {
-      const state = await this.#wait(target, delay, waiting.signal);
+      const state = await this.#wait(target, delay, waiting.signal, onDelay);
       this.#released = null;
       if (state === 'none') return;
       // The coordinator has to know that the switch has begun, in case the values kill this process.
@@ -222,7 +225,7 @@ export class Permits {
   }
 
   /** @returns null if the cluster has not responded for too long */
-  async #wait(target: Target, delay: Delay, signal: AbortSignal): Promise<'granted' | 'none' | null> {
+  async #wait(target: Target, delay: Delay, signal: AbortSignal, onDelay?: OnDelay): Promise<'granted' | 'none' | null> {
     const { environment } = this.#exchange;
     let status: SwitchStatus = 'requested';
     for (let failures = 0; environment.now() < delay.giveUpMs;) {
@@ -239,6 +242,9 @@ export class Permits {
         delay.reason = next;
         this.#options.onWait?.(next);
       }
+      if (state !== null) onDelay?.(state);
+      // The caller may have gone ahead, and a further request would cancel that switch.
+      signal.throwIfAborted();
       status = state ?? 'requested';
       if (state !== null) [failures, delay.giveUpMs] = [0, Infinity];
       else {

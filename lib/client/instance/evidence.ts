@@ -13,6 +13,7 @@ export interface EvidenceOptions {
 
 export interface Evidence {
   readonly sinceMs: number;
+  readonly isAfterReload: boolean;
   /** End of the minimum uptime; null until the program has got the values. */
   readonly uptimeAtMs: number | null;
   /** Whether the values have worked at or after `uptimeAtMs`. */
@@ -27,12 +28,12 @@ export interface Evidence {
   readonly overdue: Failure | null;
 }
 
-export function noEvidence(nowMs: number): Evidence {
-  return { sinceMs: nowMs, uptimeAtMs: null, isProven: false, hasPassed: false, failing: null, failed: null, overdue: null };
+export function noEvidence(nowMs: number, isAfterReload: boolean): Evidence {
+  return { sinceMs: nowMs, isAfterReload, uptimeAtMs: null, isProven: false, hasPassed: false, failing: null, failed: null, overdue: null };
 }
 
 export function loaded(evidence: Evidence, nowMs: number, { minUptimeMs }: EvidenceOptions): Evidence {
-  return { ...noEvidence(evidence.sinceMs), uptimeAtMs: nowMs + minUptimeMs };
+  return { ...noEvidence(evidence.sinceMs, evidence.isAfterReload), uptimeAtMs: nowMs + minUptimeMs };
 }
 
 export function checked(evidence: Evidence, { cause }: Health<Failure>, nowMs: number): Evidence {
@@ -43,6 +44,11 @@ export function checked(evidence: Evidence, { cause }: Health<Failure>, nowMs: n
 
 export function failureIn({ overdue, failing, failed }: Evidence): Failure | null {
   return overdue ?? failing ?? failed;
+}
+
+/** After a reload, a check within the minimum uptime may still reach the old process. */
+export function mayReachOldProcess({ isAfterReload }: Evidence, { minUptimeMs }: EvidenceOptions): boolean {
+  return isAfterReload && minUptimeMs > 0;
 }
 
 /** Whether the program does not serve, so that a switch takes nothing down. */

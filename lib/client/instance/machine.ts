@@ -5,7 +5,7 @@
  *
  *     state     marked by              next
  *     accepted  isAccepted             waiting, for another target; failed
- *     waiting   permit asked           stopping or loading, with the permit or once the program fails; accepted, if the target is taken back
+ *     waiting   permit asked           stopping or loading, with the permit, or failing and not held; accepted, if the target is taken back
  *     stopping  phase                  loading, once no process is left
  *     loading   no uptimeAtMs          on trial, once the program has the values; failed
  *     on trial  not isProven           accepted, which returns the permit; failed; waiting, for another target
@@ -16,7 +16,7 @@
  * Invariants, which `step` asserts:
  *
  * 1. There is at most one program: after the first, one starts only when no process of the old one is left.
- * 2. A paced program is switched to other values only with a permit, or if it is failing.
+ * 2. A paced program is switched to other values only with a permit, or if it is failing and not held.
  * 3. With `awaitsLoads`, no load begins during another.
  * 4. A program that is leaving is not switched, and asks for no permit.
  * 5. Values are accepted only if they are proven, or the program itself says that they have worked.
@@ -30,7 +30,18 @@ import { noEvidence } from './evidence.ts';
 import type { Failure } from '../../contract/instances.ts';
 import { end, leave, onEnded, onStays, onToldToEnd } from './shutdown.ts';
 import type { Step, Supervisor, SupervisorEffect, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
-import { fallbackCause, haveSameCandidate, isFailing, isNew, needsStart, needsSwitch, targetOf, andThen, unready } from './values.ts';
+import {
+  fallbackCause,
+  haveSameCandidate,
+  isFailing,
+  isNew,
+  mustWait,
+  needsStart,
+  needsSwitch,
+  targetOf,
+  andThen,
+  unready,
+} from './values.ts';
 import { confirm, fail, onChecked, onLoadEnded, onLoaded, onNotLoaded, onReported, onWorked } from './verdicts.ts';
 
 /** Time for which a request that has replaced another is kept. Otherwise frequent writes would end each one before its response. */
@@ -44,7 +55,7 @@ export function begin<W extends Wanted>(offered: W, lastKnownGood: W | null, fai
     environment: null,
     isEnvironmentOnTrial: false,
     isLoading: false,
-    evidence: noEvidence(nowMs),
+    evidence: noEvidence(nowMs, false),
     unproven: null,
     isAccepted: false,
     isBlamed: false,
@@ -56,6 +67,7 @@ export function begin<W extends Wanted>(offered: W, lastKnownGood: W | null, fai
     outage: null,
     hasWorked: false,
     permit: null,
+    isHeld: false,
     settling: null,
     killAtMs: null,
     leaving: false,
@@ -91,7 +103,8 @@ function assertInvariants<W extends Wanted>(
     assert(holds, () => `instance: invariant ${number} is broken by ${event}, with the effects ${effects.map(({ type }) => type).join()}`);
   const getsNoOthers = before.current.files === '' || ['gone', 'outdated', 'overwritten'].includes(event);
   const hasPermit = before.permit !== null && (before.permit.state !== 'asked' || event === 'permitted');
-  const maySwitch = unpaced === true || getsNoOthers || hasPermit || after.outage?.failure !== undefined;
+  const isHeld = before.isHeld && before.current.candidate === undefined && event !== 'delayed' && event !== 'ended';
+  const maySwitch = unpaced === true || getsNoOthers || hasPermit || (after.outage?.failure !== undefined && !isHeld);
   effects.forEach((effect) => {
     const { type } = effect;
     if (type === 'start') check(1, before.environment === null || event === 'gone');
@@ -128,9 +141,11 @@ function react<W extends Wanted>(state: Supervisor<W>, event: SupervisorEvent<W>
     case 'outdated':
       return [{ ...state, current: { ...current, files: '' }, settling: null }, []];
     case 'overwritten':
-      return state.leaving || state.isLoading ? [state, []] : load(state, current, false, nowMs, options);
+      return onOverwritten(state, nowMs, options);
     case 'permitted':
-      return [permit?.state === 'asked' ? { ...state, permit: { ...permit, state: 'granted' } } : state, []];
+      return [permit?.state === 'asked' ? { ...state, permit: { ...permit, state: 'granted' }, isHeld: false } : state, []];
+    case 'delayed':
+      return [{ ...state, isHeld: event.isHeld }, []];
     case 'loaded':
       return onLoaded(state, nowMs, options);
     case 'not-loaded':
@@ -158,6 +173,10 @@ function react<W extends Wanted>(state: Supervisor<W>, event: SupervisorEvent<W>
     case 'time':
       return onTime(state, nowMs, options);
   }
+}
+
+function onOverwritten<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
+  return state.leaving || state.isLoading ? [state, []] : load(state, state.current, false, nowMs, options);
 }
 
 function onGone<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
@@ -195,7 +214,14 @@ function onTime<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: 
 /** Draws the consequences of the state, whichever event has led to it. */
 function advance<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
   const confirmed = andThen(adopt(state, options), (next) => confirm(next, nowMs, options));
-  return andThen(confirmed, (next) => switchToTarget(next, nowMs, options));
+  return andThen(confirmed, (next) => switchToTarget(retreat(next), nowMs, options));
+}
+
+/** A failing program does not wait after a rollback, so it returns to its origin as after a rejection. */
+function retreat<W extends Wanted>(state: Supervisor<W>): Supervisor<W> {
+  const { origin, current, offered } = state;
+  const returns = origin !== null && current.candidate !== undefined && offered.candidate === undefined && isFailing(state);
+  return returns ? { ...state, origin: { ...origin, isReturning: true } } : state;
 }
 
 /** If the program would get what it has, it is up to date without a switch. */
@@ -209,6 +235,7 @@ function adopt<W extends Wanted>(state: Supervisor<W>, options: SupervisorOption
     current: target,
     settling: null,
     permit: isWithdrawn ? null : permit,
+    isHeld: false,
     isAccepted: state.isAccepted && current === target,
     isEnvironmentOnTrial: state.isEnvironmentOnTrial && target.candidate !== undefined,
     origin: originAfter(state, target, options),
@@ -227,7 +254,7 @@ function switchToTarget<W extends Wanted>(state: Supervisor<W>, nowMs: number, o
   const newest = targetOf(state, options);
   if (settling !== null || state.isLoading || !needsSwitch(state, newest, options)) return [state, []];
   const isPaced = current.files !== '' && options.unpaced !== true;
-  const waits = isPaced && !isFailing(state);
+  const waits = isPaced && mustWait(state);
   const target = waits && permit?.keptUntilMs !== undefined && haveSameCandidate(permit.wanted, newest) ? permit.wanted : newest;
   if (waits && permit?.wanted !== target) {
     const keptUntilMs = permit?.state === 'asked' ? nowMs + askAgainMs : undefined;
@@ -264,9 +291,10 @@ function load<W extends Wanted>(state: Supervisor<W>, wanted: W, starts: boolean
     environment: starts ? wanted.environment : (state.environment ?? wanted.environment),
     isEnvironmentOnTrial: starts ? wanted.candidate !== undefined : state.isEnvironmentOnTrial,
     isLoading: options.awaitsLoads === true,
-    evidence: keepsChecks ? kept : noEvidence(nowMs),
+    evidence: keepsChecks ? kept : noEvidence(nowMs, !starts),
     isAccepted: false,
     isBlamed: false,
+    isHeld: state.isHeld && wanted === current,
     origin: originAfter(state, wanted, options),
     settling: null,
     killAtMs: null,
@@ -276,9 +304,10 @@ function load<W extends Wanted>(state: Supervisor<W>, wanted: W, starts: boolean
 
 /** The value of `origin` once the program has `next`. */
 function originAfter<W extends Wanted>(state: Supervisor<W>, next: W, options: SupervisorOptions): Supervisor<W>['origin'] {
-  const { current, origin } = state;
+  const { current, origin, evidence } = state;
   if (next.candidate === undefined) return origin?.isReturning === true ? origin : null;
-  if (current.candidate !== undefined || current.files === '' || isFailing(state) || !state.isAccepted) return origin;
+  const serves = !isFailing(state) && (options.checked ? evidence.hasPassed : evidence.uptimeAtMs !== null);
+  if (current.candidate !== undefined || current.files === '' || !serves) return origin;
   const published = targetOf({ ...state, offered: next.candidate.published }, options);
   return options.unpaced !== true && needsSwitch(state, published, options) ? { ran: current, isReturning: false } : null;
 }

@@ -50,17 +50,36 @@ describe('permits', () => {
     expect(world.take()).toEqual(['release', 'accept 1']);
   });
 
-  test('a rejection returns to what ran before, and asks again for the values that it has skipped', () => {
-    const world = healthy({ paced: true });
-    world.change(wanted(2));
-    world.change(candidate(wanted(3), wanted(2)));
-    world.event({ type: 'permitted' });
-    world.gone();
-    world.take();
-    world.exit(1);
-    world.gone();
-    world.check(null, null);
-    expect(world.take()).toEqual(['reject 3 program', 'stop', 'ask 1 at once', 'start 1', 'release', 'accept 1', 'ask 2']);
+  test.for(['accepted', 'serving'])(
+    'a rejection returns to what ran before and was %s, and asks again for the values that it has skipped',
+    (was) => {
+      const world =
+        was === 'accepted' ? healthy({ paced: true }) : new World(wanted(1), { paced: true, checked: true, minUptimeMs: 10_000 });
+      world.check(null);
+      world.change(wanted(2));
+      world.change(candidate(wanted(3), wanted(2)));
+      world.event({ type: 'permitted' });
+      world.gone();
+      world.take();
+      world.exit(1);
+      world.gone();
+      world.check(null, null);
+      expect(world.take()).toEqual(['reject 3 program', 'stop', 'ask 1 at once', 'start 1', 'release', 'accept 1', 'ask 2']);
+    },
+  );
+
+  test('a pass within the minimum uptime of a reload may come from the old process, so the new one still counts as starting', () => {
+    const world = healthy({ starts: false, reloads: true });
+    world.change(candidate(wanted(1, 'b'), wanted(1)));
+    world.check(null, status500);
+    world.event({ type: 'told-to-end' });
+    expect(world.take()).toEqual(['reload 1b', 'abandon 1b http-probe']);
+    const slow = new World(wanted(1), { starts: false, reloads: true, checked: true, minUptimeMs: 30_000 });
+    slow.change(candidate(wanted(1, 'b'), wanted(1)));
+    slow.check(null, status500, status500, status500, status500);
+    expect(slow.take()).toEqual(['reload 1b']);
+    slow.check(status500);
+    expect(slow.take()).toEqual(['reject 1b http-probe', 'reload 1']);
   });
 
   test('a shutdown while last known good values start is no failure', () => {

@@ -104,7 +104,9 @@ export class Runner<W extends Wanted> {
     const waits = !failing && pacedParts(change).length > 0;
     this.#asking = waits ? new AbortController() : null;
     const signal = this.#asking?.signal;
-    const acquired = this.#permits.acquire(change, signal).catch(() => undefined);
+    const acquired = this.#permits
+      .acquire(change, signal, (state) => this.dispatch({ type: 'delayed', isHeld: state === 'held' }))
+      .catch(() => undefined);
     if (signal === undefined) this.dispatch({ type: 'permitted' });
     else void acquired.then(() => signal.aborted || this.dispatch({ type: 'permitted' }));
   }

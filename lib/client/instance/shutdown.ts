@@ -1,5 +1,6 @@
 /** The transitions of the machine in `machine.ts` that end a program. */
 import type { Failure } from '../../contract/instances.ts';
+import { mayReachOldProcess } from './evidence.ts';
 import type { Step, Supervisor, SupervisorEffect, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
 import { fallbackCause, isExcused, isNew, andThen, unready } from './values.ts';
 import { fail, revoke } from './verdicts.ts';
@@ -32,7 +33,8 @@ export function leave<W extends Wanted>(state: Supervisor<W>, failure: Failure |
   if (failure === null || evidence.failed !== null) return [state, [{ type: 'leave', failure }]];
   const left = { type: 'leave', failure: null } as const;
   // A deployment stops a starting program just as a liveness probe stops a broken one.
-  const isStarting = !evidence.hasPassed && !evidence.isProven && nowMs < evidence.sinceMs + options.startupMs;
+  const hasServed = evidence.isProven || (evidence.hasPassed && !mayReachOldProcess(evidence, options));
+  const isStarting = !hasServed && nowMs < evidence.sinceMs + options.startupMs;
   if (current.candidate !== undefined && (isStarting || isExcused(state)))
     return [state, [{ type: 'abandon', wanted: current, failure }, left]];
   return isStarting && lastKnownGood !== null && !isNew(state) ? [state, [left]] : blame(state, failure);

@@ -88,6 +88,8 @@ export interface Supervisor<W extends Wanted> {
   readonly hasWorked: boolean;
   /** The restart permit, and the settings that it is for. Until `keptUntilMs`, a write does not replace the request. */
   readonly permit: { readonly wanted: W; readonly state: 'asked' | 'granted' | 'used'; readonly keptUntilMs?: number | undefined } | null;
+  /** Whether the latest response to a request was that its values are held. This outlasts the request, until the next response. */
+  readonly isHeld: boolean;
   readonly settling: Debounce | null;
   /** Time at which the remaining processes of the old program are killed. */
   readonly killAtMs: number | null;
@@ -104,6 +106,8 @@ export type SupervisorEvent<W extends Wanted> =
   | { readonly type: 'time' }
   /** The permit of the latest `ask` was granted. */
   | { readonly type: 'permitted' }
+  /** It was not: other instances come first, or one has failed with these values. */
+  | { readonly type: 'delayed'; readonly isHeld: boolean }
   /** The program has got the values of the latest `start` or `reload`. */
   | { readonly type: 'loaded' }
   /** It has not, because a file could not be written or the reload has failed. A retry may still lead to `loaded` or `outdated`. */

@@ -57,6 +57,11 @@ export function isFailing<W extends Wanted>({ evidence, outage }: Supervisor<W>)
   return isDown(evidence) || outage?.status === 'failing';
 }
 
+/** Whether a switch needs a permit. A failing program obeys only a hold, or one outage of a dependency would end that for a whole service. */
+export function mustWait<W extends Wanted>(state: Supervisor<W>): boolean {
+  return !isFailing(state) || (state.isHeld && state.current.candidate === undefined);
+}
+
 /** Whether the program has been failing since before its candidate. That may be the fix, but is not the cause. */
 export function isExcused<W extends Wanted>({ current, outage }: Supervisor<W>): boolean {
   return current.candidate !== undefined && outage?.status === 'failing';

@@ -1,5 +1,5 @@
 /** The transitions of the machine in `machine.ts` that judge values: they work, or they fail. */
-import { type Evidence, checked, failureIn, loaded } from './evidence.ts';
+import { type Evidence, checked, failureIn, loaded, mayReachOldProcess } from './evidence.ts';
 import type { Health } from './health.ts';
 import type { Failure } from '../../contract/instances.ts';
 import type { Step, Supervisor, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
@@ -44,7 +44,10 @@ export function onChecked<W extends Wanted>(
   const unproven = verdict === 'starting' && carriesChecks(state, options) ? health : null;
   const next = { ...state, evidence, unproven, outage: outageOf(state, evidence) };
   if (cause === null) return [next, []];
-  const isPatient = isExcused(next) || (startupEndMs !== null && state.current.candidate !== undefined && !options.limitsCandidates);
+  const isRestarting =
+    mayReachOldProcess(evidence, options) && nowMs < Math.min(evidence.uptimeAtMs ?? 0, evidence.sinceMs + options.startupMs);
+  const isPatient =
+    isRestarting || isExcused(next) || (startupEndMs !== null && state.current.candidate !== undefined && !options.limitsCandidates);
   return andThen(revoke(next, nowMs), (revoked) => (verdict === 'failed' && !isPatient ? fail(revoked, cause, options) : [revoked, []]));
 }
 
@@ -89,7 +92,7 @@ export function confirm<W extends Wanted>(state: Supervisor<W>, nowMs: number, o
   const { evidence, current, lastKnownGood, permit } = state;
   if (failureIn(evidence) !== null || current.files === '') return [state, []];
   // Values that have worked before need no minimum uptime. After a reload, however, the check may still have reached the old process.
-  const isBack = options.starts && !options.reloads && evidence.hasPassed && lastKnownGood !== null && same(running(state), lastKnownGood);
+  const isBack = !options.reloads && evidence.hasPassed && lastKnownGood !== null && same(running(state), lastKnownGood);
   const recovered: Step<W> = state.isBlamed && evidence.isProven ? [{ ...state, isBlamed: false }, [{ type: 'recovered' }]] : [state, []];
   const released = andThen(recovered, (next) =>
     permit?.state === 'used' && (evidence.isProven || isBack) ? [{ ...next, permit: null }, [{ type: 'release' }]] : [next, []],
