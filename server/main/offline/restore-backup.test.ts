@@ -203,7 +203,13 @@ test('a restore lists the keys that give access, those of administrators first',
   const bed = await EncryptionFixture.start();
   const { api } = bed.bed;
   await api.post('/api/v1/keys', { name: 'deploy', role: 'editor' });
+  await api.post('/api/v1/keys', { name: 'nightly', role: 'viewer', backupOnly: true });
   await api.delete(`/api/v1/keys/${String((await api.post('/api/v1/keys', { name: 'gone', role: 'admin' })).json['id'])}`);
   await backUp(bed);
-  expect((await restore()).access).toEqual({ keys: [expect.stringContaining('(admin)'), 'deploy (editor)'], users: [], rules: [] });
+  const { keys, ...rest } = (await restore()).access;
+  expect([keys[0], keys.slice(1).toSorted(), rest]).toEqual([
+    expect.stringContaining('(admin)'),
+    ['deploy (editor)', 'nightly (backup-only)'],
+    { users: [], rules: [] },
+  ]);
 });

@@ -1,4 +1,5 @@
 /** Lists who has access to a restored cluster. Whatever was withdrawn after the backup is among it, and only the operator can tell. */
+import { isBackupOnly } from '../../auth/secret.ts';
 import { SqliteStateReader } from '../../state/sqlite-state-reader.ts';
 
 export interface RestoredAccess {
@@ -17,7 +18,10 @@ export function restoredAccess(path: string, nowMs: number): RestoredAccess {
       .data.rows.filter(({ revokedAt, expiresAt }) => revokedAt === null && (expiresAt === null || Date.parse(expiresAt) > nowMs))
       .toSorted((a, b) => Number(b.role === 'admin') - Number(a.role === 'admin'));
     return {
-      keys: keys.map(({ name, role, person }) => `${name} (${role}${person === null ? '' : ', personal'})`),
+      keys: keys.map(
+        ({ name, role, person, scope }) =>
+          `${name} (${isBackupOnly({ scope }) ? 'backup-only' : role}${person === null ? '' : ', personal'})`,
+      ),
       users: reader
         .read({ type: 'localUsers' })
         .data.map(({ username, invitedMs }) => `${username}${invitedMs === null ? '' : ' (invited)'}`),

@@ -41,7 +41,12 @@ export async function backup(run: Run, [file = '']: readonly string[]): Promise<
     const header = await save(run.io, download, keep === null ? path : join(path, PENDING_NAME), targetOf);
     await warnOfKeys(run.io, download);
     // Older backups may be the only ones that can be restored.
-    const deleted = keep === null || download.keysAtRisk.length > 0 ? [] : prune(path, basename(nameOf(header)), keep);
+    const { deleted = [], future = [] } =
+      keep === null || download.keysAtRisk.length > 0 ? {} : prune(path, basename(nameOf(header)), keep);
+    for (const name of future)
+      await run.io.stderr.write(
+        `confman: ${join(file, name)} is dated in the future, and is neither counted nor deleted: check the clock\n`,
+      );
     const summary = {
       ...header,
       file: targetOf(header),

@@ -19,18 +19,18 @@ export function scheduledName({ clusterId }: BackupHeader, now: Date): string {
  * Keeps the backup `saved` and the newest `keep - 1` others of its cluster. Backups of other clusters stay, so that a cluster which was
  * recreated empty cannot rotate out the data of its predecessor.
  *
- * @returns the names of the deleted backups
+ * @returns the names of the deleted backups, and of those that are dated after `saved`. A clock was wrong then, so they do not count
  */
-export function prune(directory: string, saved: string, keep: number): readonly string[] {
+export function prune(directory: string, saved: string, keep: number): Readonly<Record<'deleted' | 'future', readonly string[]>> {
   const names = readdirSync(directory);
   const cluster = SCHEDULED.exec(saved)?.[1] ?? '';
-  const expired = names
-    .filter((name) => name !== saved && SCHEDULED.exec(name)?.[1] === cluster)
-    .toSorted()
+  const own = names.filter((name) => SCHEDULED.exec(name)?.[1] === cluster).toSorted();
+  const expired = own
+    .filter((name) => name < saved)
     .toReversed()
     .slice(keep - 1);
   const idleMs = (name: string): number => Date.now() - (statSync(join(directory, name), { throwIfNoEntry: false })?.mtimeMs ?? 0);
   const abandoned = names.filter((name) => PARTIAL.test(name) && idleMs(name) > PARTIAL_MS_MAX);
   for (const name of [...expired, ...abandoned]) rmSync(join(directory, name), { force: true });
-  return expired;
+  return { deleted: expired, future: own.filter((name) => name > saved) };
 }
