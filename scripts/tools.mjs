@@ -126,7 +126,7 @@ export function debianWithLibraries(name, folder) {
     if (programs === null) return null;
     const path = join(programs, program);
     renameSync(path, `${path}.real`);
-    const libraries = `$(echo "${home}"/root/usr/lib/*-linux-gnu*)`;
+    const libraries = `$(echo "${join(home, 'root')}"/usr/lib/*-linux-gnu*)`;
     writeFileSync(path, `#!/bin/sh\nLD_LIBRARY_PATH=${libraries} exec "${path}.real" "$@"\n`, { mode: 0o755 });
     return programs;
   };

@@ -11,6 +11,8 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 });
 // Without standard error, there is no way to report anything.
 process.stderr.on('error', () => undefined);
+// Without a listener, this signal opens Node.js's debugger, through which a neighbour could read the credentials.
+process.on('SIGUSR1', () => undefined);
 
 if (process.argv[2] === 'agent') (await import('../main/v8-tuning.ts')).keepHeapSmall();
 

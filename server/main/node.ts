@@ -19,4 +19,7 @@ function load(): NodeSettings {
   }
 }
 
+// Without a listener, this signal opens Node.js's debugger.
+process.on('SIGUSR1', () => undefined);
+
 await serveNode(load());

@@ -198,8 +198,8 @@ export async function readNamespace(connection: Connection, namespace: string, r
 }
 
 /** An entry that holds an encrypted file already does so on purpose, and so may a new one that `import` creates. */
-function unreadableOver(before: { readonly value: string } | null, value: string, isStrict = false): string | null {
-  return (before === null ? isStrict : unreadableFile(before.value) === null) ? unreadableFile(value) : null;
+function unreadableOver(before: Pick<Entry, 'value'> | null, value: string, isStrict = false): string | null {
+  return (before === null ? isStrict : unreadableFile(before.value ?? '') === null) ? unreadableFile(value) : null;
 }
 
 async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, options: PlanOptions, replacedBy: ReplacedBy): Promise<void> {

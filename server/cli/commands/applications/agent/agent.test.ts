@@ -347,5 +347,6 @@ test('while it waits for the cluster, it logs why', async () => {
 test('mistakes in its arguments say what would be right', async () => {
   await expect(start('python3')).rejects.toThrow('confman run');
   await expect(start('--listen', 'unix:absent/agent.sock')).rejects.toThrow('ENOENT');
+  await expect(start('--listen', `unix:${'a'.repeat(108)}`)).rejects.toThrow('choose a shorter one');
   await expect.poll((await start('--only', 'zz*')).log).toContain("--only 'zz*' matches no key");
 });

@@ -9,6 +9,9 @@ import { HTTP_SERVER_OPTIONS } from '../../../../http/limits.ts';
 
 const CONNECTIONS_MAX = 4096;
 
+/** The size of `sun_path`. Older versions of Node.js cut a longer path without an error. */
+const PATH_BYTES_MAX = process.platform === 'linux' ? 108 : 104;
+
 export type Address = HostPort | { readonly path: string; readonly mode: number };
 
 export interface Listener {
@@ -35,6 +38,8 @@ export async function listen(address: Address, handler: RequestListener): Promis
     await once(server.listen(address.port, address.host), 'listening');
     return { url: `http://${formatHostPort({ ...address, port: (server.address() as AddressInfo).port })}`, close };
   }
+  if (Buffer.byteLength(address.path) > PATH_BYTES_MAX)
+    throw new Error(`the path of a socket has at most ${PATH_BYTES_MAX} bytes, and ${address.path} has more: choose a shorter one`);
   // `listen` reports a missing directory as EACCES.
   accessSync(dirname(address.path));
   await removeDeadSocket(address.path);
