@@ -26,8 +26,10 @@ spec:
         - name: confman
           image: confman:0.4.0
           restartPolicy: Always
-          args: [agent, -n, shop/prod, --service, web, --health-http, 'http://127.0.0.1:8080/health', --monitor, '0.0.0.0:8501']
+          args: [agent, -n, shop/prod, --service, web, --health-http, 'http://127.0.0.1:8080/health', --monitor, '[$(POD_IP)]:8501']
           env:
+            # Probes go to this address, which may be IPv4 or IPv6.
+            - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
             - { name: CONFMAN_ENDPOINT, value: 'https://confman.confman.svc:6100' }
             - { name: CONFMAN_CA, value: /var/run/confman/ca.crt }
             - { name: CONFMAN_TOKEN_FILE, value: /var/run/confman/token }

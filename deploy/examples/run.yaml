@@ -46,12 +46,14 @@ spec:
               --health-http,
               'http://127.0.0.1:8080/health',
               --liveness,
-              '0.0.0.0:8501',
+              '[$(POD_IP)]:8501',
               --,
             ]
           # The image's own command.
           args: [/app/server]
           env:
+            # Probes go to this address, which may be IPv4 or IPv6.
+            - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
             - { name: CONFMAN_ENDPOINT, value: 'https://confman.confman.svc:6100' }
             - { name: CONFMAN_CA, value: /var/run/confman/ca.crt }
             - { name: CONFMAN_TOKEN_FILE, value: /var/run/confman/token }

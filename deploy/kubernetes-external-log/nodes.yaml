@@ -31,8 +31,11 @@ spec:
           command: [tini, --, sh, -c]
           args:
             - |
-              host=`echo "$POD_IP" | tr . -`.$POD_NAMESPACE.pod
+              host=`echo "$POD_IP" | sed 's/[.:]/-/g'`.$POD_NAMESPACE.pod
               export CONFMAN_ADVERTISE_URL=https://$host:6100 CONFMAN_ADVERTISE_PEER=$host:6101
+              # `::` covers both address families, but a kernel without IPv6 refuses it.
+              case $POD_IPS in *:*) any='[::]' ;; *) any=0.0.0.0 ;; esac
+              export CONFMAN_LISTEN="${CONFMAN_LISTEN:-$any:6100}" CONFMAN_PEER_LISTEN="${CONFMAN_PEER_LISTEN:-$any:6101}"
               # This file exists only while the cluster secret is rotated.
               accepted=/etc/confman/cluster-secret-accepted
               if [ -s "$accepted" ]; then export CONFMAN_CLUSTER_SECRET_ACCEPTED_FILE="$accepted"; fi
@@ -46,8 +49,7 @@ spec:
             - { name: CONFMAN_ID, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: CONFMAN_LOG, valueFrom: { secretKeyRef: { name: confman-log, key: url } } }
             - { name: CONFMAN_LOG_PASSWORD_FILE, value: /etc/confman-log/password }
-            - { name: CONFMAN_LISTEN, value: '0.0.0.0:6100' }
-            - { name: CONFMAN_PEER_LISTEN, value: '0.0.0.0:6101' }
+            - { name: POD_IPS, valueFrom: { fieldRef: { fieldPath: status.podIPs } } }
             # Where browsers reach the console: by `kubectl port-forward service/confman 6100`, until there is an ingress.
             - { name: CONFMAN_PUBLIC_URL, value: 'https://localhost:6100' }
             - { name: CONFMAN_CLUSTER_SECRET_FILE, value: /etc/confman/cluster-secret }
@@ -57,6 +59,8 @@ spec:
             - { name: CONFMAN_PEER_TLS_CERT, value: /etc/confman/tls.crt }
             - { name: CONFMAN_PEER_TLS_KEY, value: /etc/confman/tls.key }
             - { name: CONFMAN_PEER_TLS_CA, value: /etc/confman/ca.crt }
+            # The CLI saves its version token there. The root file system is read-only.
+            - { name: XDG_STATE_HOME, value: /tmp }
           ports:
             - { name: api, containerPort: 6100 }
             - { name: peers, containerPort: 6101 }

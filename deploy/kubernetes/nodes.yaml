@@ -46,6 +46,9 @@ spec:
                   export CONFMAN_INITIAL_CLUSTER=confman-0=confman-0.$NODES_DOMAIN:6101,confman-1=confman-1.$NODES_DOMAIN:6101,confman-2=confman-2.$NODES_DOMAIN:6101 ;;
                 *) export CONFMAN_JOIN=https://confman:6100 ;;
               esac
+              # `::` covers both address families, but a kernel without IPv6 refuses it.
+              case $POD_IPS in *:*) any='[::]' ;; *) any=0.0.0.0 ;; esac
+              export CONFMAN_LISTEN="${CONFMAN_LISTEN:-$any:6100}" CONFMAN_PEER_LISTEN="${CONFMAN_PEER_LISTEN:-$any:6101}"
               # This file exists only while the cluster secret is rotated.
               accepted=/etc/confman/cluster-secret-accepted
               if [ -s "$accepted" ]; then export CONFMAN_CLUSTER_SECRET_ACCEPTED_FILE="$accepted"; fi
@@ -57,8 +60,7 @@ spec:
             - { name: CONFMAN_ID, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: POD_NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
             - { name: NODES_DOMAIN, value: 'confman-nodes.$(POD_NAMESPACE).svc' }
-            - { name: CONFMAN_LISTEN, value: '0.0.0.0:6100' }
-            - { name: CONFMAN_PEER_LISTEN, value: '0.0.0.0:6101' }
+            - { name: POD_IPS, valueFrom: { fieldRef: { fieldPath: status.podIPs } } }
             # The names of the pods in DNS: they outlive a pod, its address does not.
             - { name: CONFMAN_ADVERTISE_URL, value: 'https://$(CONFMAN_ID).$(NODES_DOMAIN):6100' }
             - { name: CONFMAN_ADVERTISE_PEER, value: '$(CONFMAN_ID).$(NODES_DOMAIN):6101' }
@@ -71,6 +73,8 @@ spec:
             - { name: CONFMAN_PEER_TLS_CERT, value: /etc/confman/tls.crt }
             - { name: CONFMAN_PEER_TLS_KEY, value: /etc/confman/tls.key }
             - { name: CONFMAN_PEER_TLS_CA, value: /etc/confman/ca.crt }
+            # The CLI saves its version token there. The root file system is read-only.
+            - { name: XDG_STATE_HOME, value: /tmp }
           ports:
             - { name: api, containerPort: 6100 }
             - { name: peers, containerPort: 6101 }

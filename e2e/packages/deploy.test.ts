@@ -12,9 +12,10 @@ import { CronJob } from 'kubernetes-models/batch/v1';
 import { PodDisruptionBudget } from 'kubernetes-models/policy/v1';
 import { Service } from 'kubernetes-models/v1';
 import { expect, test } from 'vitest';
+import { listenAddress } from '../../server/cli/commands/applications/probes/liveness.ts';
 import { loadNodeSettings } from '../../server/config/load-node-settings.ts';
 import { readKeyFile } from '../../server/encryption/key-file.ts';
-import { DEPLOY, documents, podProcess } from './manifests.ts';
+import { DEPLOY, documents, nodeEnvironment, podOf, podProcess, processOf } from './manifests.ts';
 import type { Resource } from './manifests.ts';
 
 const MODELS = { StatefulSet, Service, PodDisruptionBudget };
@@ -71,14 +72,7 @@ test('the pods of Kubernetes get settings that hold: three form a cluster, a fou
       ['confman-0', 3],
       ['confman-3', 0],
     ] as const) {
-      const { command, env } = podProcess(pod);
-      const script = command.at(-1)!.replace('exec confman node', 'env');
-      const out = spawnSync('sh', ['-c', script], {
-        env: { PATH: process.env['PATH'], ...env } as unknown as NodeJS.ProcessEnv,
-        encoding: 'utf8',
-      });
-      const lines = out.stdout.split('\n').filter((line) => line.startsWith('CONFMAN_'));
-      const set = Object.fromEntries(lines.map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]));
+      const set = nodeEnvironment(podProcess(pod));
       const settings = loadNodeSettings({ argv: [], env: { ...set, CONFMAN_CLUSTER_SECRET_FILE: secret, CONFMAN_ADMIN_KEY_FILE: secret } });
       expect(settings).toMatchObject({ id: pod, advertiseUrl: `https://${pod}.confman-nodes.default.svc:6100` });
       expect(settings.initialMembers).toHaveLength(count);
@@ -86,6 +80,31 @@ test('the pods of Kubernetes get settings that hold: three form a cluster, a fou
   } finally {
     rmSync(join(secret, '..'), { recursive: true });
   }
+});
+
+test.each([
+  // A kernel without IPv6 refuses to listen on `::`.
+  [['10.1.2.3'], '0.0.0.0', '10-1-2-3'],
+  [['fd00:10::5'], '[::]', 'fd00-10--5'],
+  [['10.1.2.3', 'fd00:10::5'], '[::]', '10-1-2-3'],
+])('a pod with the addresses %j listens on them', (addresses, host, name) => {
+  const [raft, external] = ['kubernetes', 'kubernetes-external-log'].map((folder) =>
+    nodeEnvironment(processOf(podOf(documents(`${folder}/nodes.yaml`)).containers[0], 'confman-0', addresses)),
+  );
+  for (const env of [raft, external]) expect(env).toMatchObject({ CONFMAN_LISTEN: `${host}:6100`, CONFMAN_PEER_LISTEN: `${host}:6101` });
+  expect(external).toMatchObject({ CONFMAN_ADVERTISE_PEER: `${name}.default.pod:6101` });
+
+  const examples = [podOf(documents('examples/agent.yaml')).initContainers![0], podOf(documents('examples/run.yaml')).containers[0]];
+  for (const container of examples) {
+    const probed = processOf(container, 'web', addresses).command.find((argument) => argument.endsWith(':8501'));
+    expect(listenAddress(probed!)).toEqual({ host: addresses[0], port: 8501 });
+  }
+});
+
+test.each(['kubernetes', 'kubernetes-external-log'])('in %s, the CLI in a pod saves its version token on a writable volume', (folder) => {
+  const [container] = podOf(documents(`${folder}/nodes.yaml`)).containers;
+  const mountPath = processOf(container, 'confman-0').env['XDG_STATE_HOME'];
+  expect(container).toMatchObject({ volumeMounts: expect.arrayContaining([{ name: 'tmp', mountPath }]) as unknown });
 });
 
 test('systemd finds nothing wrong with the unit', () => {

@@ -1,12 +1,12 @@
 /** Checks the Helm chart with Helm, and compares it with the Kustomize folders. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, lstatSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, lstatSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import manifest from '../../package.json' with { type: 'json' };
-import { CHART, DEPLOY, documents, type Resource } from './manifests.ts';
+import { CHART, DEPLOY, documents, nodeEnvironment, podOf, processOf, type Resource } from './manifests.ts';
 import { helmProgram } from './programs.ts';
 
 const program = await helmProgram();
@@ -48,13 +48,50 @@ describe.runIf(program !== null)('the Helm chart', () => {
     [['externalLog.existingSecret=confman-log'], ['kubernetes-external-log/nodes.yaml']],
     [['backup.enabled=true'], ['kubernetes/nodes.yaml', 'kubernetes-backup/backup.yaml']],
   ])('with %j has what Kustomize makes of %j', (settings, files) => {
-    expect(comparable(rendered(...settings))).toEqual(comparable([...files, ...shared].flatMap(documents)));
+    // Only Helm waits for the claim that its Job binds.
+    expect(comparable(rendered(...settings).filter(({ kind }) => kind !== 'Job'))).toEqual(
+      comparable([...files, ...shared].flatMap(documents)),
+    );
   });
 
   test('passes lint, and refuses values that would do nothing or cannot work', () => {
     for (const settings of [[], everything]) expect(helm('lint', ...settings).status).toBe(0);
     expect(helm('template', 'encryption.enabled=true').stderr).toContain('enabled');
+    expect(helm('template', 'enabled=false').stderr).toContain('parent chart');
     expect(helm('template', 'replicas=1').stderr).toContain('needs at least 3');
+  });
+
+  test('works as a dependency with a condition', () => {
+    const parent = temporaryFolder();
+    cpSync(CHART, join(parent, 'charts', 'confman'), { recursive: true });
+    const dependencies = [{ name: 'confman', version: manifest.version, condition: 'confman.enabled' }];
+    writeFileSync(join(parent, 'Chart.yaml'), JSON.stringify({ apiVersion: 'v2', name: 'parent', version: '1.0.0', dependencies }));
+    const { stdout, stderr } = spawnSync(program!, ['template', parent, '--set', 'confman.enabled=true'], { encoding: 'utf8' });
+    expect(stdout, stderr).toContain('kind: StatefulSet');
+  });
+
+  test('renders without the defaults that null deletes', () => {
+    const optional = ['resources', 'extraEnv', 'trustedIssuers', 'nodeSelector', 'tolerations', 'podAnnotations', 'monitoring.labels'];
+    const resources = rendered(...everything, ...optional.map((name) => `${name}=null`));
+    expect(podOf(resources).containers[0]).toHaveProperty('resources', {});
+  });
+
+  test('lets extraEnv replace its variables, and refer to earlier ones', () => {
+    const extra = {
+      DOMAIN: 'example',
+      CONFMAN_PUBLIC_URL: 'https://$(POD_NAMESPACE).$(DOMAIN)',
+      NODES_DOMAIN: 'own',
+      CONFMAN_LISTEN: 'own:6100',
+    };
+    const settings = Object.entries(extra).map(([name, value], at) => `extraEnv[${at}].name=${name},extraEnv[${at}].value=${value}`);
+    const [container] = podOf(rendered(...settings)).containers;
+    const names = container.env.map(({ name }) => name);
+    expect(names).toEqual([...new Set(names)]);
+    expect(nodeEnvironment(processOf(container, 'confman-0'))).toMatchObject({
+      CONFMAN_PUBLIC_URL: 'https://default.example',
+      CONFMAN_ADVERTISE_PEER: 'confman-0.own:6101',
+      CONFMAN_LISTEN: 'own:6100',
+    });
   });
 
   test('mounts every file that its settings name', () => {

@@ -1,4 +1,5 @@
 /** Reads the files in `deploy/` like the programs for which they are written. */
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
@@ -23,27 +24,56 @@ export function documents(file: string): readonly unknown[] {
 interface Variable {
   readonly name: string;
   readonly value?: string;
-  readonly valueFrom?: unknown;
+  readonly valueFrom?: { readonly fieldRef?: { readonly fieldPath: string } };
 }
 
 interface Container {
-  readonly command: readonly string[];
-  readonly args: readonly string[];
+  readonly command?: readonly string[];
+  readonly args?: readonly string[];
   readonly env: readonly Variable[];
 }
 
-interface StatefulSet extends Resource {
-  readonly spec: { readonly replicas: number; readonly template: { readonly spec: { readonly containers: readonly [Container] } } };
+export interface PodSpec {
+  readonly containers: readonly [Container];
+  readonly initContainers?: readonly [Container];
 }
 
-/** Returns what the kubelet would start in a pod of the StatefulSet: the command line after `tini --`, and the environment. */
-export function podProcess(name: string): { readonly command: readonly string[]; readonly env: Readonly<Record<string, string>> } {
-  const set = (documents('kubernetes/nodes.yaml') as readonly StatefulSet[]).find(({ kind }) => kind === 'StatefulSet')!;
-  const [{ command, args, env }] = set.spec.template.spec.containers;
+interface Process {
+  readonly command: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+}
+
+/** Returns the pod of the StatefulSet or Deployment among these resources. */
+export function podOf(resources: readonly unknown[]): PodSpec {
+  const workloads = resources as readonly (Resource & { readonly spec: { readonly template: { readonly spec: PodSpec } } })[];
+  return workloads.find(({ kind }) => kind === 'StatefulSet' || kind === 'Deployment')!.spec.template.spec;
+}
+
+/** Returns what the kubelet would start in a container, in the namespace `default`. */
+export function processOf({ command = [], args = [], env }: Container, pod: string, addresses: readonly string[] = ['10.1.2.3']): Process {
+  const fields: Readonly<Record<string, string | undefined>> = {
+    'metadata.name': pod,
+    'metadata.namespace': 'default',
+    'status.podIP': addresses[0],
+    'status.podIPs': addresses.join(','),
+  };
   const values: Record<string, string> = {};
-  // `$(NAME)` stands for a variable that is defined earlier in the list. Only the pod's name and namespace come from outside.
-  for (const { name: variable, value } of env)
-    values[variable] =
-      value?.replaceAll(/\$\((\w+)\)/g, (_, of: string) => values[of]!) ?? (variable === 'POD_NAMESPACE' ? 'default' : name);
-  return { command: [...command.slice(2), ...args], env: values };
+  // `$(NAME)` stands for a variable that is defined earlier in the list.
+  const expanded = (text: string): string => text.replaceAll(/\$\((\w+)\)/g, (whole, name: string) => values[name] ?? whole);
+  for (const { name, value, valueFrom } of env)
+    values[name] = value === undefined ? (fields[valueFrom?.fieldRef?.fieldPath ?? ''] ?? '') : expanded(value);
+  return { command: [...command, ...args].map(expanded), env: values };
+}
+
+/** Returns the process of a pod of the StatefulSet, with its command line after `tini --`. */
+export function podProcess(name: string): Process {
+  const { command, env } = processOf(podOf(documents('kubernetes/nodes.yaml')).containers[0], name);
+  return { command: command.slice(2), env };
+}
+
+/** Runs the start script of a node's container, and returns the environment in which it starts the node. */
+export function nodeEnvironment({ command, env }: Process): Readonly<Record<string, string>> {
+  const script = command.at(-1)!.replace('exec confman node', 'env');
+  const printed = execFileSync('sh', ['-c', script], { env: { PATH: process.env['PATH'], ...env } as unknown as NodeJS.ProcessEnv });
+  return Object.fromEntries([...printed.toString().matchAll(/^(\w+)=(.*)$/gm)].map(([, name = '', value = '']) => [name, value]));
 }

@@ -31,7 +31,7 @@ publicUrl: https://localhost:6100
 # Issuers of workload tokens, as in docs/operating/workload-identity.md.
 trustedIssuers: []
 
-# Further settings of the nodes, as variables of the container: docs/reference/settings.md.
+# Further settings of the nodes, as variables of the container: docs/reference/settings.md. They replace the chart's of the same name.
 extraEnv: []
 
 # Kubernetes refuses to change these after the installation. To grow a volume, edit its claim.

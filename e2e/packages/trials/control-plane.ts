@@ -128,6 +128,14 @@ export class ControlPlane {
     this.kubectl(['patch', ...object, '--subresource=status', '--type=merge', '--patch', JSON.stringify({ status })]);
   }
 
+  /** Adds a machine with nothing on it. */
+  addMachine(name: string): void {
+    const labels = { 'kubernetes.io/hostname': name };
+    this.kubectl(['create', '-f', '-'], { apiVersion: 'v1', kind: 'Node', metadata: { name, labels } });
+    const allocatable = { cpu: '4', memory: '16Gi', pods: '110', 'ephemeral-storage': '100Gi' };
+    this.report(['node', name], { capacity: allocatable, allocatable, conditions: [{ type: 'Ready', status: 'True' }] });
+  }
+
   async stop(): Promise<void> {
     for (const child of this.#processes.toReversed()) await stopProcess(child, 'SIGTERM');
     await this.#etcd?.remove();

@@ -115,14 +115,6 @@ class InstallDirectory {
   }
 }
 
-/** Adds a machine with nothing on it. */
-function addMachine(name: string): void {
-  const labels = { 'kubernetes.io/hostname': name };
-  plane.kubectl(['create', '-f', '-'], { apiVersion: 'v1', kind: 'Node', metadata: { name, labels } });
-  const allocatable = { cpu: '4', memory: '16Gi', pods: '110', 'ephemeral-storage': '100Gi' };
-  plane.report(['node', name], { capacity: allocatable, allocatable, conditions: [{ type: 'Ready', status: 'True' }] });
-}
-
 function addVolume(name: string): void {
   const spec = { capacity: { storage: '20Gi' }, accessModes: ['ReadWriteOnce'], hostPath: { path: `/volumes/${name}` } };
   plane.kubectl(['create', '-f', '-'], { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name }, spec });
@@ -144,7 +136,7 @@ describe.runIf(hasKubernetes)('with an API server of Kubernetes (by micromamba)'
     const made = spawnSync('sh', [join(folder, 'kubernetes', 'make-secrets.sh')], { encoding: 'utf8' });
     if (made.status !== 0) throw new Error(made.stderr);
     plane = await ControlPlane.start();
-    for (const number of [1, 2, 3]) addMachine(`machine-${number}`);
+    for (const number of [1, 2, 3]) plane.addMachine(`machine-${number}`);
     for (const number of [1, 2, 3, 4, 5, 6, 7, 8]) addVolume(`volume-${number}`);
     place = new InstallDirectory('several', 'kubernetes');
   });
@@ -227,7 +219,7 @@ describe.runIf(hasKubernetes)('with an API server of Kubernetes (by micromamba)'
     place.apply();
     const reason = () => place.pod('confman-4').status.conditions?.[0]?.message;
     await until('there is no machine for them', () => reason()?.includes('anti-affinity'));
-    for (const number of [4, 5]) addMachine(`machine-${number}`);
+    for (const number of [4, 5]) plane.addMachine(`machine-${number}`);
     for (const name of ['confman-3', 'confman-4']) {
       await place.placed(name);
       place.report(name, true);

@@ -1,9 +1,11 @@
 /** Installs the Helm chart and the application examples on an API server, at the `restricted` level: `npm run test:kubernetes`. */
-import { spawnSync } from 'node:child_process';
+import { execFile, execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { until } from '../../cluster/until.ts';
-import { DEPLOY } from '../manifests.ts';
+import { CHART, DEPLOY } from '../manifests.ts';
 import { helmProgram } from '../programs.ts';
 import { ControlPlane, hasKubernetes } from './control-plane.ts';
 
@@ -23,14 +25,67 @@ async function podsOf(namespace: string, count: number): Promise<readonly unknow
   });
 }
 
+function helmArguments(namespace: string, settings: string, chart: string): readonly string[] {
+  return ['upgrade', '--install', 'confman', chart, '--namespace', namespace, '--set', settings, '--kubeconfig', plane.kubeconfig];
+}
+
 function install(namespace: string, settings: string) {
-  const args = ['upgrade', '--install', 'confman', join(DEPLOY, 'helm', 'confman'), '--namespace', namespace, '--set', settings];
-  return spawnSync(program!, [...args, '--kubeconfig', plane.kubeconfig], { encoding: 'utf8' });
+  return spawnSync(program!, helmArguments(namespace, settings, CHART), { encoding: 'utf8' });
+}
+
+interface Pod {
+  readonly metadata: { readonly name: string; readonly deletionTimestamp?: string; readonly labels: Readonly<Record<string, string>> };
+  readonly spec: { readonly nodeName?: string };
+  readonly status: { readonly phase: string };
+}
+
+/** Reports that scheduled nodes are ready, that jobs have succeeded, and that deleted pods have ended. */
+function actAsKubelet(namespace: string): void {
+  for (const { metadata, spec, status } of (plane.read('--namespace', namespace, 'pods') as { items: readonly Pod[] }).items) {
+    const pod = ['pod', metadata.name, '--namespace', namespace];
+    const ready = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
+    if (metadata.deletionTimestamp !== undefined) plane.try(['delete', ...pod, '--force', '--wait=false']);
+    else if (spec.nodeName !== undefined && status.phase === 'Pending')
+      plane.report(pod, 'job-name' in metadata.labels ? { phase: 'Succeeded' } : ready);
+  }
+}
+
+/** @returns the error of Helm; nothing if it has succeeded */
+async function installAndWait(namespace: string, settings: string): Promise<string> {
+  let result: { readonly error: string } | null = null;
+  const args = [...helmArguments(namespace, settings, CHART), '--wait', '--wait-for-jobs', '--timeout=2m'];
+  execFile(program!, args, (error) => (result = { error: error?.message ?? '' }));
+  const { error } = await until<{ readonly error: string }>('Helm ends', () => {
+    actAsKubelet(namespace);
+    return result;
+  });
+  return error;
+}
+
+/** Adds a storage class that binds a claim only for a scheduled pod, with volumes. */
+function addLateBindingClass(name: string): void {
+  const create = (object: object): string => plane.kubectl(['create', '-f', '-'], object);
+  const binding = { provisioner: 'kubernetes.io/no-provisioner', volumeBindingMode: 'WaitForFirstConsumer' };
+  create({ apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', metadata: { name }, ...binding });
+  for (const path of [1, 2, 3, 4].map((number) => `${name}-${number}`)) {
+    const spec = { storageClassName: name, capacity: { storage: '50Gi' }, accessModes: ['ReadWriteOnce'], hostPath: { path: `/${path}` } };
+    create({ apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: path }, spec });
+  }
+}
+
+/** Returns the chart of the release 0.4.0. */
+function releasedChart(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'confman-chart-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const archive = execFileSync('git', ['archive', '1939e9a2', 'helm', 'prometheus'], { cwd: DEPLOY });
+  execFileSync('tar', ['-x', '-C', folder], { input: archive });
+  return join(folder, 'helm', 'confman');
 }
 
 describe.runIf(hasKubernetes && program !== null)('Kubernetes', () => {
   beforeAll(async () => {
     plane = await ControlPlane.start();
+    for (const number of [1, 2, 3]) plane.addMachine(`machine-${number}`);
   });
   afterAll(async () => plane.stop());
 
@@ -42,8 +97,25 @@ describe.runIf(hasKubernetes && program !== null)('Kubernetes', () => {
     );
     expect([installed.status, installed.stderr]).toEqual([0, expect.not.stringContaining('PodSecurity')]);
     plane.kubectl(['create', 'job', 'first', '--namespace', 'raft', '--from=cronjob/confman-backup']);
-    await podsOf('raft', 4);
+    await podsOf('raft', 5);
     expect(install('raft', 'externalLog.existingSecret=log').stderr).toContain('would not move the data');
+  });
+
+  test('lets Helm wait for an installation with backups, on volumes that bind late', async () => {
+    createNamespace('late');
+    addLateBindingClass('late');
+    expect(await installAndWait('late', 'storage.className=late,backup.className=late,backup.enabled=true')).toBe('');
+  });
+
+  test('upgrades a release of 0.4.0 whose backup claim is unbound, and again with another image', async () => {
+    createNamespace('old');
+    addLateBindingClass('old');
+    const settings = 'storage.className=old,backup.className=old,backup.enabled=true';
+    execFileSync(program!, helmArguments('old', settings, releasedChart()), { stdio: 'pipe' });
+    expect(await installAndWait('old', settings)).toBe('');
+    expect(await installAndWait('old', `${settings},image.tag=next,extraEnv[0].name=CONFMAN_PUBLIC_URL,extraEnv[0].value=https://c`)).toBe(
+      '',
+    );
   });
 
   test('admits the chart on an external log', async () => {

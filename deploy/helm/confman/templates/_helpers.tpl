@@ -44,3 +44,25 @@ resources: { requests: { storage: {{ .size | quote }} } }
 storageClassName: {{ quote . }}
 {{- end }}
 {{- end }}
+
+{{/*
+A pod that only names the backup claim. `helm --wait` needs the claim bound, and a WaitForFirstConsumer class binds it only for a pod.
+It mounts nothing, so it does not wait for a running backup.
+*/}}
+{{- define "confman.claimBinder" -}}
+metadata: { labels: { app.kubernetes.io/name: {{ .Values.name }}-backup } }
+spec:
+  restartPolicy: Never
+  automountServiceAccountToken: false
+  {{- include "confman.pod" (dict "root" . "persistent" true) | nindent 2 }}
+  containers:
+    - name: bind
+      image: {{ include "confman.image" . }}
+      command: ['true']
+      resources:
+        requests: { cpu: 100m, memory: 128Mi }
+        limits: { memory: 512Mi }
+      securityContext: {{ include "confman.containerSecurity" . }}
+  volumes:
+    - { name: backups, persistentVolumeClaim: { claimName: {{ .Values.name }}-backups } }
+{{- end }}

@@ -7,6 +7,14 @@ metadata:
   annotations: { helm.sh/resource-policy: keep }
 spec: {{- include "confman.claim" .Values.backup | nindent 2 }}
 ---
+{{- /* A Job's pod is immutable, so the Job gets another name when the pod changes. */}}
+{{- $binder := include "confman.claimBinder" . }}
+apiVersion: batch/v1
+kind: Job
+metadata: { name: {{ .Values.name }}-claim-{{ sha256sum $binder | trunc 8 }}, labels: {{ include "confman.labels" . }} }
+spec:
+  template: {{- $binder | nindent 4 }}
+---
 apiVersion: batch/v1
 kind: CronJob
 metadata: { name: {{ .Values.name }}-backup, labels: {{ include "confman.labels" . }} }

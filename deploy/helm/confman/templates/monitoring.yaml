@@ -1,6 +1,6 @@
 {{- if .Values.monitoring.enabled }}
 {{- $name := .Values.name }}
-{{- $labels := merge (dict "app.kubernetes.io/name" $name) .Values.monitoring.labels }}
+{{- $labels := merge (dict "app.kubernetes.io/name" $name) (.Values.monitoring.labels | default dict) }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata: { name: {{ $name }}, labels: {{ toJson $labels }} }

@@ -4,6 +4,9 @@
 {{- if and (not $log) (has (int .Values.replicas) (list 1 2)) }}
 {{- fail "replicas: embedded Raft forms a cluster of three pods, so it needs at least 3" }}
 {{- end }}
+{{- if and (hasKey .Values "enabled") (not .Values.enabled) }}
+{{- fail "enabled: false takes effect only through the condition of a parent chart's dependency" }}
+{{- end }}
 {{- if lookup "apps/v1" (ternary "StatefulSet" "Deployment" (ne $log "")) .Release.Namespace $name }}
 {{- fail "externalLog.existingSecret: changing it would not move the data between embedded Raft and an external log; restore a backup into a new release" }}
 {{- end }}
@@ -54,7 +57,7 @@ spec:
           args:
             - |
               {{- if $log }}
-              host=`echo "$POD_IP" | tr . -`.$POD_NAMESPACE.pod
+              host=`echo "$POD_IP" | sed 's/[.:]/-/g'`.$POD_NAMESPACE.pod
               export CONFMAN_ADVERTISE_URL=https://$host:6100 CONFMAN_ADVERTISE_PEER=$host:6101
               {{- else }}
               case $CONFMAN_ID in
@@ -63,6 +66,9 @@ spec:
                 *) export CONFMAN_JOIN=https://{{ $name }}:6100 ;;
               esac
               {{- end }}
+              # `::` covers both address families, but a kernel without IPv6 refuses it.
+              case $POD_IPS in *:*) any='[::]' ;; *) any=0.0.0.0 ;; esac
+              export CONFMAN_LISTEN="${CONFMAN_LISTEN:-$any:6100}" CONFMAN_PEER_LISTEN="${CONFMAN_PEER_LISTEN:-$any:6101}"
               # This file exists only while the cluster secret is rotated.
               accepted=/etc/confman/cluster-secret-accepted
               if [ -s "$accepted" ]; then export CONFMAN_CLUSTER_SECRET_ACCEPTED_FILE="$accepted"; fi
@@ -74,35 +80,7 @@ spec:
               if [ -s "$keys" ]; then export CONFMAN_ENCRYPTION_KEY_FILE="$keys"; fi
               {{- end }}
               exec confman node
-          {{- $tls := ternary "/etc/confman-tls" "/etc/confman" (ne .Values.tlsSecret "") }}
-          env:
-            - { name: CONFMAN_ID, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
-            - { name: POD_NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
-            {{- if $log }}
-            - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
-            - { name: CONFMAN_LOG, valueFrom: { secretKeyRef: { name: {{ quote $log }}, key: url } } }
-            - { name: CONFMAN_LOG_PASSWORD_FILE, value: /etc/confman-log/password }
-            {{- else }}
-            - { name: NODES_DOMAIN, value: '{{ $name }}-nodes.$(POD_NAMESPACE).svc' }
-            - { name: CONFMAN_ADVERTISE_URL, value: 'https://$(CONFMAN_ID).$(NODES_DOMAIN):6100' }
-            - { name: CONFMAN_ADVERTISE_PEER, value: '$(CONFMAN_ID).$(NODES_DOMAIN):6101' }
-            {{- end }}
-            - { name: CONFMAN_LISTEN, value: '0.0.0.0:6100' }
-            - { name: CONFMAN_PEER_LISTEN, value: '0.0.0.0:6101' }
-            - { name: CONFMAN_PUBLIC_URL, value: {{ quote .Values.publicUrl }} }
-            - { name: CONFMAN_CLUSTER_SECRET_FILE, value: /etc/confman/cluster-secret }
-            - { name: CONFMAN_ADMIN_KEY_FILE, value: /etc/confman/admin-key }
-            - { name: CONFMAN_TLS_CERT, value: {{ $tls }}/tls.crt }
-            - { name: CONFMAN_TLS_KEY, value: {{ $tls }}/tls.key }
-            - { name: CONFMAN_PEER_TLS_CERT, value: {{ $tls }}/tls.crt }
-            - { name: CONFMAN_PEER_TLS_KEY, value: {{ $tls }}/tls.key }
-            - { name: CONFMAN_PEER_TLS_CA, value: {{ $tls }}/ca.crt }
-            {{- if .Values.trustedIssuers }}
-            - { name: CONFMAN_TRUSTED_ISSUERS, value: /etc/confman-issuers/issuers.json }
-            {{- end }}
-            {{- range .Values.extraEnv }}
-            - {{ toJson . }}
-            {{- end }}
+          env: {{- include "confman.env" . | nindent 12 }}
           ports:
             - { name: api, containerPort: 6100 }
             - { name: peers, containerPort: 6101 }
@@ -110,7 +88,7 @@ spec:
           livenessProbe: { httpGet: { path: /health, port: api, scheme: HTTPS }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
           readinessProbe: { httpGet: { path: /health/readable, port: api, scheme: HTTPS }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 2 }
           lifecycle: { preStop: { exec: { command: [sleep, '5'] } } }
-          resources: {{ toJson (merge (deepCopy .Values.resources) (ternary (dict "requests" (dict "ephemeral-storage" "2Gi")) dict (ne $log ""))) }}
+          resources: {{ toJson (merge (deepCopy (.Values.resources | default dict)) (ternary (dict "requests" (dict "ephemeral-storage" "2Gi")) dict (ne $log ""))) }}
           securityContext: {{ include "confman.containerSecurity" . }}
           {{- $secrets := dict "log" $log "tls" .Values.tlsSecret "encryption" .Values.encryption.existingSecret }}
           volumeMounts:
