@@ -77,3 +77,10 @@ export function nodeEnvironment({ command, env }: Process): Readonly<Record<stri
   const printed = execFileSync('sh', ['-c', script], { env: { PATH: process.env['PATH'], ...env } as unknown as NodeJS.ProcessEnv });
   return Object.fromEntries([...printed.toString().matchAll(/^(\w+)=(.*)$/gm)].map(([, name = '', value = '']) => [name, value]));
 }
+
+/** Returns the commands of the manual's steps to restore a Helm release, as words. */
+export function restoreCommands(): readonly (readonly string[])[] {
+  const sections = readFileSync(join(DEPLOY, '..', 'docs', 'operating', 'helm.md'), 'utf8').split(/^## /m);
+  const steps = sections.find((section) => section.startsWith('Restore a backup'))!;
+  return steps.match(/^ {7}\S.*/gm)!.map((line) => line.trim().split(' '));
+}

@@ -30,6 +30,8 @@ const [programs, client] = [await ensureTool(SERVER), await ensureTool(CLIENT)];
 /** Whether this machine can run a control plane. */
 export const hasKubernetes = programs !== null && client !== null && hasEtcd;
 
+export const kubectlProgram = (): string => join(client!, 'kubectl');
+
 interface Ending {
   readonly status: number | null;
   readonly stdout: string;
@@ -109,7 +111,7 @@ export class ControlPlane {
   /** Runs kubectl, with an object for its standard input if there is one. */
   try(args: readonly string[], input?: object): Ending {
     const env = { PATH: process.env['PATH'], HOME: this.#dir, KUBECONFIG: this.kubeconfig } as unknown as NodeJS.ProcessEnv;
-    return spawnSync(join(client!, 'kubectl'), args, { env, encoding: 'utf8', input: JSON.stringify(input ?? null), maxBuffer: 1 << 28 });
+    return spawnSync(kubectlProgram(), args, { env, encoding: 'utf8', input: JSON.stringify(input ?? null), maxBuffer: 1 << 28 });
   }
 
   /** Runs kubectl in the same way. @throws Error if it fails, or has anything to say against it */

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { until } from '../../cluster/until.ts';
-import { CHART, DEPLOY } from '../manifests.ts';
+import { CHART, DEPLOY, restoreCommands } from '../manifests.ts';
 import { helmProgram } from '../programs.ts';
-import { ControlPlane, hasKubernetes } from './control-plane.ts';
+import { ControlPlane, hasKubernetes, kubectlProgram } from './control-plane.ts';
 
 const program = await helmProgram();
 let plane: ControlPlane;
@@ -34,7 +34,7 @@ function install(namespace: string, settings: string) {
 }
 
 interface Pod {
-  readonly metadata: { readonly name: string; readonly deletionTimestamp?: string; readonly labels: Readonly<Record<string, string>> };
+  readonly metadata: { readonly name: string; readonly deletionTimestamp?: string; readonly labels?: Readonly<Record<string, string>> };
   readonly spec: { readonly nodeName?: string };
   readonly status: { readonly phase: string };
 }
@@ -46,28 +46,32 @@ function actAsKubelet(namespace: string): void {
     const ready = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
     if (metadata.deletionTimestamp !== undefined) plane.try(['delete', ...pod, '--force', '--wait=false']);
     else if (spec.nodeName !== undefined && status.phase === 'Pending')
-      plane.report(pod, 'job-name' in metadata.labels ? { phase: 'Succeeded' } : ready);
+      plane.report(pod, metadata.labels?.['job-name'] === undefined ? ready : { phase: 'Succeeded' });
   }
 }
 
-/** @returns the error of Helm; nothing if it has succeeded */
-async function installAndWait(namespace: string, settings: string): Promise<string> {
+/** Runs a command that may wait for pods. @returns its error; nothing if it has succeeded */
+async function withKubelet(namespace: string, command: string, args: readonly string[]): Promise<string> {
   let result: { readonly error: string } | null = null;
-  const args = [...helmArguments(namespace, settings, CHART), '--wait', '--wait-for-jobs', '--timeout=2m'];
-  execFile(program!, args, (error) => (result = { error: error?.message ?? '' }));
-  const { error } = await until<{ readonly error: string }>('Helm ends', () => {
+  execFile(command, args, { cwd: join(DEPLOY, '..') }, (error) => (result = { error: error?.message ?? '' }));
+  const { error } = await until<{ readonly error: string }>(`${args.join(' ')} ends`, () => {
     actAsKubelet(namespace);
     return result;
   });
   return error;
 }
 
-/** Adds a storage class that binds a claim only for a scheduled pod, with volumes. */
+async function installAndWait(namespace: string, settings: string): Promise<string> {
+  return withKubelet(namespace, program!, [...helmArguments(namespace, settings, CHART), '--wait', '--wait-for-jobs', '--timeout=2m']);
+}
+
+/** Adds a default storage class that binds a claim only for a scheduled pod, with volumes. */
 function addLateBindingClass(name: string): void {
   const create = (object: object): string => plane.kubectl(['create', '-f', '-'], object);
+  const annotations = { 'storageclass.kubernetes.io/is-default-class': 'true' };
   const binding = { provisioner: 'kubernetes.io/no-provisioner', volumeBindingMode: 'WaitForFirstConsumer' };
-  create({ apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', metadata: { name }, ...binding });
-  for (const path of [1, 2, 3, 4].map((number) => `${name}-${number}`)) {
+  create({ apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', metadata: { name, annotations }, ...binding });
+  for (const path of Array.from({ length: 20 }, (_, at) => `${name}-${at}`)) {
     const spec = { storageClassName: name, capacity: { storage: '50Gi' }, accessModes: ['ReadWriteOnce'], hostPath: { path: `/${path}` } };
     create({ apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: path }, spec });
   }
@@ -86,6 +90,7 @@ describe.runIf(hasKubernetes && program !== null)('Kubernetes', () => {
   beforeAll(async () => {
     plane = await ControlPlane.start();
     for (const number of [1, 2, 3]) plane.addMachine(`machine-${number}`);
+    addLateBindingClass('late');
   });
   afterAll(async () => plane.stop());
 
@@ -101,16 +106,19 @@ describe.runIf(hasKubernetes && program !== null)('Kubernetes', () => {
     expect(install('raft', 'externalLog.existingSecret=log').stderr).toContain('would not move the data');
   });
 
-  test('lets Helm wait for an installation with backups, on volumes that bind late', async () => {
-    createNamespace('late');
-    addLateBindingClass('late');
-    expect(await installAndWait('late', 'storage.className=late,backup.className=late,backup.enabled=true')).toBe('');
+  test("lets Helm wait for an installation with backups on volumes that bind late, and accepts the manual's steps to restore it", async () => {
+    createNamespace('confman');
+    expect(await installAndWait('confman', 'backup.enabled=true')).toBe('');
+    // `kubernetes.test.ts` runs the other commands on processes.
+    for (const [, ...args] of restoreCommands().filter((words) => words[0] === 'kubectl' && !words.includes('exec')))
+      expect(await withKubelet('confman', kubectlProgram(), [...args, '--kubeconfig', plane.kubeconfig, '--cache-dir='])).toBe('');
+    expect(plane.read('--namespace', 'confman', 'statefulset', 'confman')).toMatchObject({ status: { readyReplicas: 3 } });
+    expect(await installAndWait('confman', 'backup.enabled=true')).toBe('');
   });
 
   test('upgrades a release of 0.4.0 whose backup claim is unbound, and again with another image', async () => {
     createNamespace('old');
-    addLateBindingClass('old');
-    const settings = 'storage.className=old,backup.className=old,backup.enabled=true';
+    const settings = 'backup.enabled=true';
     execFileSync(program!, helmArguments('old', settings, releasedChart()), { stdio: 'pipe' });
     expect(await installAndWait('old', settings)).toBe('');
     expect(await installAndWait('old', `${settings},image.tag=next,extraEnv[0].name=CONFMAN_PUBLIC_URL,extraEnv[0].value=https://c`)).toBe(

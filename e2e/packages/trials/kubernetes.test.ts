@@ -12,7 +12,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createNodeClient } from '../../../lib/client/node/create-node-client.ts';
 import { freePorts } from '../../cluster/ports.ts';
 import { until } from '../../cluster/until.ts';
-import { DEPLOY, documents, podProcess } from '../manifests.ts';
+import { DEPLOY, documents, podProcess, type PodSpec, processOf, restoreCommands } from '../manifests.ts';
 import type { NodeClient } from '../../../lib/client/node/create-node-client.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
@@ -45,7 +45,7 @@ function startPod(pod: string): void {
   const [program = '', ...args] = command.map(here);
   const at = PODS.indexOf(pod);
   mkdirSync(volume(pod), { recursive: true });
-  const listen = { CONFMAN_LISTEN: `0.0.0.0:${ports[at * 2]}`, CONFMAN_PEER_LISTEN: `0.0.0.0:${ports[at * 2 + 1]}` };
+  const listen = { CONFMAN_LISTEN: `127.0.0.1:${ports[at * 2]}`, CONFMAN_PEER_LISTEN: `127.0.0.1:${ports[at * 2 + 1]}` };
   const all = { ...Object.fromEntries(Object.entries(env).map(([name, value]) => [name, here(value)])), ...listen };
   const child = spawn(program, args, {
     env: {
@@ -173,4 +173,39 @@ test('a fourth pod is no member until it is added, and leaves before the set shr
   const gone = running.get('confman-3')!;
   await until('it ends by itself', () => gone.exitCode !== null);
   expect(gone.exitCode).toBe(6);
+});
+
+test("the manual's steps restore a backup after all volumes are lost", async () => {
+  const [file = ''] = readdirSync(volume('backups'));
+  expect(confman('put', 'load', 'later', 'lost').status).toBe(0);
+  const counter = confman('get', 'load', 'counter').stdout;
+  await Promise.all([...running.keys()].map(async (pod) => stopPod(pod)));
+  for (const pod of PODS) rmSync(volume(pod), { recursive: true });
+  mkdirSync(join(volume('confman-0'), 'lost+found'), { recursive: true });
+  const { env } = processOf((documents('kubernetes/restore.yaml')[1] as { spec: PodSpec }).spec.containers[0], 'confman-restore');
+  const inPod = Object.fromEntries(Object.entries(env).map(([name, value]) => [name, here(value)])) as NodeJS.ProcessEnv;
+  const paths: Readonly<Record<string, string>> = {
+    '/backups/FILE': join(volume('backups'), file),
+    '/var/lib/confman': volume('confman-0'),
+  };
+
+  /** Does what a command does to processes. `kubernetes-helm.test.ts` runs those of kubectl on an API server. */
+  const follow = async (words: readonly string[]): Promise<void> => {
+    const args = words.map((word) => paths[word] ?? here(word.replace('.confman.svc', '.default.svc')));
+    const succeeded = { status: 0 };
+    if (words[0] === 'confman') expect(confman(...args.slice(1))).toMatchObject(succeeded);
+    else if (words.includes('restore-backup'))
+      expect(
+        spawnSync(join(folder, 'bin', 'confman'), args.slice(args.indexOf('restore-backup')), { env: inPod, encoding: 'utf8' }),
+      ).toMatchObject(succeeded);
+    else if (words.includes('scale')) for (const pod of PODS.slice(running.size, Number(words.at(-1)))) startPod(pod);
+    else if (words.includes('rollout')) await Promise.all([...running.keys()].map(ready));
+  };
+  for (const words of restoreCommands()) await follow(words);
+
+  await until('the cluster is healthy', () => confman('status', '--check').status === 0);
+  await stopPod('confman-1');
+  expect(confman('get', 'load', 'counter')).toMatchObject({ status: 0, stdout: counter });
+  expect(confman('get', 'load', 'later').status).not.toBe(0);
+  await until('two of three nodes accept a write', () => confman('put', 'load', 'later', 'kept').status === 0);
 });
