@@ -17,7 +17,7 @@
  *
  * 1. There is at most one program: after the first, one starts only when no process of the old one is left.
  * 2. A paced program is switched to other values only with a permit, or if it is failing and not held.
- * 3. With `awaitsLoads`, no load begins during another.
+ * 3. With `awaitsLoads`, no load begins during another, and the permit is kept until it has ended.
  * 4. A program that is leaving is not switched, and asks for no permit.
  * 5. Values are accepted only if they are proven, or the program itself says that they have worked.
  * 6. A candidate never becomes last known good, and a rejection never returns to one.
@@ -109,7 +109,7 @@ function assertInvariants<W extends Wanted>(
     const { type } = effect;
     if (type === 'start') check(1, before.environment === null || event === 'gone');
     if (type === 'stop' || type === 'reload') check(2, maySwitch);
-    if (type === 'reload') check(3, !before.isLoading || event === 'load-ended');
+    if (type === 'reload' || type === 'release') check(3, !before.isLoading || event === 'load-ended');
     if (type === 'start' || type === 'reload' || type === 'ask') check(4, !after.leaving);
     if (type === 'accept') check(5, before.evidence.isProven || ['checked', 'time', 'worked', 'ended'].includes(event));
     if (type === 'reject' || type === 'abandon') check(7, effect.wanted.candidate !== undefined);
@@ -151,7 +151,7 @@ function react<W extends Wanted>(state: Supervisor<W>, event: SupervisorEvent<W>
     case 'not-loaded':
       return onNotLoaded(state, event.failure, options);
     case 'load-ended':
-      return [onLoadEnded(state, event.overdue), []];
+      return [onLoadEnded(state, event.overdue, options), []];
     case 'checked':
       return onChecked(state, event.health, nowMs, options);
     case 'reported':

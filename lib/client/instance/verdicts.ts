@@ -23,9 +23,11 @@ export function onNotLoaded<W extends Wanted>(state: Supervisor<W>, failure: Fai
   return isExcused(state) && ['reload', 'fetch'].includes(failure.source) ? [state, []] : fail(state, failure, options);
 }
 
-export function onLoadEnded<W extends Wanted>(state: Supervisor<W>, overdue: Failure | null): Supervisor<W> {
-  const ended = { ...state, isLoading: false };
-  return overdue === state.evidence.overdue ? ended : withEvidence(ended, { ...state.evidence, overdue });
+/** A pass during the load says nothing about its result, so the permit waits for the next one. */
+export function onLoadEnded<W extends Wanted>(state: Supervisor<W>, overdue: Failure | null, options: SupervisorOptions): Supervisor<W> {
+  const evidence = { ...state.evidence, isProven: state.evidence.isProven && !options.checked };
+  const ended = { ...state, evidence, isLoading: false };
+  return overdue === state.evidence.overdue ? ended : withEvidence(ended, { ...evidence, overdue });
 }
 
 /** A single failure counts as down, because the program decides itself how many of its checks may fail. */
@@ -95,7 +97,9 @@ export function confirm<W extends Wanted>(state: Supervisor<W>, nowMs: number, o
   const isBack = !options.reloads && evidence.hasPassed && lastKnownGood !== null && same(running(state), lastKnownGood);
   const recovered: Step<W> = state.isBlamed && evidence.isProven ? [{ ...state, isBlamed: false }, [{ type: 'recovered' }]] : [state, []];
   const released = andThen(recovered, (next) =>
-    permit?.state === 'used' && (evidence.isProven || isBack) ? [{ ...next, permit: null }, [{ type: 'release' }]] : [next, []],
+    permit?.state === 'used' && !state.isLoading && (evidence.isProven || isBack)
+      ? [{ ...next, permit: null }, [{ type: 'release' }]]
+      : [next, []],
   );
   return evidence.isProven && !state.isAccepted ? andThen(released, (next) => accept(next, current, nowMs, options)) : released;
 }

@@ -37,12 +37,19 @@ export class MemoryNode {
     return this.#respond(200, { items, nextCursor: null });
   };
 
-  /** Writes the only entry, `a`. @returns the token of the write */
+  /** Writes the entry `a`. @returns the token of the write */
   write(value: string, paced = false): string {
     [this.#value, this.#revision] = [value, this.#revision + 1];
     const changes = [{ op: 'put', namespace: 'app', key: 'a', type: 'text', value, revision: this.#revision }];
     this.#send('change', { version: this.token, actor: '', message: '', hlc: String(Date.now()), changes, paced });
     return this.token;
+  }
+
+  /** Writes the entry `b`, which only streams show. */
+  writeOther(paced: boolean): void {
+    this.#skipped += 1;
+    const changes = [{ op: 'put', namespace: 'app', key: 'b', type: 'text', value: this.token, revision: this.#skipped }];
+    this.#send('change', { version: this.token, actor: '', message: '', hlc: String(Date.now()), changes, paced });
   }
 
   /** Offers a candidate for `a`, whose value is also the id of its rollout; null withdraws it. */

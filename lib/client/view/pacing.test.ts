@@ -34,6 +34,19 @@ describe('pacing', () => {
     expect(node.permits.at(-1)).toMatchObject({ status: 'healthy' });
   });
 
+  test('keeps the permit until a check has passed after the apply of a write beneath the candidate', async () => {
+    await open({ healthy, apply: ({ rollout }) => rollout && new Promise((resolve) => void setTimeout(resolve, 7000)) });
+    await offer('new', 1000);
+    node.writeOther(true);
+    await pass(13_500);
+    expect([applied, switches()]).toEqual([
+      ['good', 'new', 'new'],
+      ['requested', 'switching'],
+    ]);
+    await pass(5000);
+    expect(node.permits.at(-1)).toMatchObject({ status: 'healthy' });
+  });
+
   test('delays a rollback until the program fails', async () => {
     const view = await open({ healthy });
     await offer('new');

@@ -82,6 +82,16 @@ describe('a candidate', () => {
     expect(tokens).toEqual(tokens.map(() => node.token));
   });
 
+  test('is accepted although writes beneath it keep apply busy', async () => {
+    await open({ healthy, apply: ({ rollout }) => rollout && new Promise((resolve) => void setTimeout(resolve, 300)) });
+    node.offer('new');
+    for (let ms = 0; ms < 6000; ms += 200) {
+      node.writeOther(false);
+      await pass(200);
+    }
+    expect(lastOnRollout()).toMatchObject({ status: 'accepted' });
+  });
+
   test('is not accepted while its check fails, which the reports name', async () => {
     let check = (): unknown => never;
     await open({ healthy: () => check() });
