@@ -1,5 +1,5 @@
 /** Pods that follow the namespace of a fleet. */
-import { mkdtempSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Rollout } from '../../lib/contract/schemas/rollouts.ts';
 import { must } from '../../lib/kernel/assert.ts';
@@ -36,9 +36,9 @@ export class Deployment {
     return deployment;
   }
 
-  /** Starts servers under `run`, and waits until they serve, are connected, and have confirmed their values. */
-  async add(count: number, { service = 'web', flags = HTTP_PROBE, liveness = 'run', env }: ServiceOptions = {}): Promise<readonly Pod[]> {
-    const { client, namespace, folder } = this.fleet;
+  /** Starts servers under `run`. */
+  async launch(count: number, { service = 'web', flags = HTTP_PROBE, liveness = 'run', env }: ServiceOptions = {}): Promise<readonly Pod[]> {
+    const { namespace, folder } = this.fleet;
     const ports = await freePorts(2 * count);
     const pods = Array.from({ length: count }, (_, at) => {
       const [port, livenessPort] = ports.slice(2 * at);
@@ -54,12 +54,15 @@ export class Deployment {
       });
     });
     this.pods.push(...pods);
+    return pods;
+  }
+
+  /** Starts servers, and waits until they serve, are connected, and have confirmed their values. */
+  async add(count: number, options: ServiceOptions = {}): Promise<readonly Pod[]> {
+    const pods = await this.launch(count, options);
     await this.serve('good');
-    await this.fleet.connected(this.pods.length);
-    await until('all have confirmed their values', async () => {
-      const { readers } = (await client.readers.list(namespace, { key: 'v' })).data;
-      return readers.filter(({ revision }) => revision === 1).length === this.pods.length && pods.every(({ hasStarted }) => hasStarted);
-    });
+    await this.fleet.confirmed(this.pods.length);
+    await until('all have started', () => pods.every(({ hasStarted }) => hasStarted));
     return pods;
   }
 
@@ -86,8 +89,7 @@ export class Deployment {
 
   /** Ends a manual bake, and waits until so many instances have accepted. */
   async advanceTo(accepted: number): Promise<Rollout> {
-    const rollout = await this.fleet.until(() => true);
-    await this.fleet.client.changeRequests.controlRollout(rollout, { id: rollout.id, action: 'advance' });
+    await this.fleet.control('advance');
     return this.fleet.until(({ counts }) => counts.accepted === accepted);
   }
 }
@@ -95,4 +97,14 @@ export class Deployment {
 /** Makes a server fail that has one of the values which fail later. */
 export async function trigger({ spec }: Pod): Promise<void> {
   await get(`${spec.url}trigger`);
+}
+
+/** A server responds with 500 from now on, or its next start crashes or never ends. */
+type Fault = 'fails' | 'crashes' | 'stalls';
+
+export function setFault(pods: readonly Pod[], fault: Fault, isSet = true): void {
+  for (const { spec } of pods) {
+    if (isSet) writeFileSync(join(spec.cwd, fault), '');
+    else rmSync(join(spec.cwd, fault));
+  }
 }

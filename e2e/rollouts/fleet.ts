@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { mkdtempSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type NodeClient, createNodeClient } from '../../lib/client/node/create-node-client.ts';
+import type { RolloutAction } from '../../lib/contract/rollouts.ts';
 import type { Rollout, RolloutPlan } from '../../lib/contract/schemas/rollouts.ts';
 import { type CliEnding, confman } from '../cluster/cli.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
@@ -84,6 +85,15 @@ export class Fleet {
     );
   }
 
+  /** Waits until so many instances are connected, and have reported that the first value works. */
+  async confirmed(count: number): Promise<void> {
+    await this.connected(count);
+    await until(`${count} instances have confirmed their values`, async () => {
+      const { readers } = (await this.client.readers.list(this.namespace, { key: this.#key })).data;
+      return readers.filter(({ revision }) => revision === 1).length === count;
+    });
+  }
+
   async cli(...args: readonly string[]): Promise<CliEnding> {
     return confman(args, this.env);
   }
@@ -110,6 +120,11 @@ export class Fleet {
       );
       return (data.state !== 'running' || fits(data)) && data;
     });
+  }
+
+  async control(action: RolloutAction): Promise<void> {
+    const rollout = await this.until(() => true);
+    await this.client.changeRequests.controlRollout(rollout, { id: rollout.id, action });
   }
 
   async revision(): Promise<number> {
