@@ -64,8 +64,8 @@ test.concurrent('of twenty programs, a bad value reaches one, and a good one res
 
   const good = await fleet.put('better', '--bake', '1s');
   // A paced stage prints a line per batch, of which the last one counts.
-  const reached = new Map([...good.out.matchAll(/stage (\d) of 4: (\d+) of 20/g)].map(([, stage, count]) => [stage, count]));
-  expect([good.code, [...reached.values()]]).toEqual([0, ['1', '2', '10', '20']]);
+  const reached = [...good.out.matchAll(/(\d+) of 20 instances\n(?=stage|published)/g)].map(([, count]) => count);
+  expect([good.code, reached]).toEqual([0, ['1', '2', '10', '20']]);
   await until(
     'all have confirmed the publication',
     async () =>

@@ -11,21 +11,31 @@ const BAR_CHARS = 20;
 const SERVICES_SHOWN_MAX = 10;
 const ERASE_LINE = '\r\u001B[K';
 
-/** One line for each stage that has begun or was skipped. */
-export function stageLines({ stages, total, state }: Rollout): readonly string[] {
-  const last = state === 'published' ? stages.length : stages.findLastIndex(({ selected }) => selected > 0);
+/** The stages that have selected an instance, and how many they have reached. */
+function stagesOf({ stages, total }: Rollout): readonly { readonly name: string; readonly reach: string }[] {
   let reached = 0;
   return stages.flatMap(({ selected }, at) => {
     reached += selected;
-    if (selected === 0) return at < last ? `stage ${at + 1} of ${stages.length}: skipped, because it adds no instance` : [];
-    return `stage ${at + 1} of ${stages.length}: ${reached} of ${total} ${total === 1 ? 'instance' : 'instances'}`;
+    return selected === 0 ? [] : { name: `stage ${at + 1} of ${stages.length}`, reach: `${reached} of ${countOf(total, 'instance')}` };
   });
+}
+
+export function stageLines(rollout: Rollout): readonly string[] {
+  return stagesOf(rollout).map(({ name, reach }) => `${name}: ${reach}`);
 }
 
 /** With several services, how many instances of each have the candidate. */
 function shareLines({ services = [] }: Rollout): readonly string[] {
   const shares = services.map(({ name, selected, waiting }) => `${name} ${selected} of ${selected + waiting}`).toSorted();
   return services.length < 2 || services.every(({ selected }) => selected === 0) ? [] : [`  ${joinTruncated(shares, SERVICES_SHOWN_MAX)}`];
+}
+
+/** Why the first stage of a source goes on after its bake time. The services of consumers are named `service@namespace`. */
+function sourceLines({ stage, services = [] }: Rollout): readonly string[] {
+  const isShared = services.length > 1 && services.some(({ name }) => name.includes('@'));
+  return stage === 1 && isShared && services.filter(({ selected }) => selected > 0).length === 1
+    ? ['  a shared value bakes on one instance first, and then on the canaries of every service']
+    : [];
 }
 
 /** Failing checks and departures so far. A check also fails while a good program starts. */
@@ -56,6 +66,15 @@ export function returnLines(rollout: Rollout): readonly string[] {
   ];
 }
 
+/** The cluster cannot tell why an application has not fetched a candidate. */
+export function fetchAdvice({ state, instances }: Rollout): readonly string[] {
+  return state === 'rolled-back' && instances[0]?.failure?.source === 'fetch'
+    ? [
+        'if the application polls less often, raise --accept-timeout, or a --fetch-timeout of its agent. The log of the agent names the keys',
+      ]
+    : [];
+}
+
 function liveLine({ counts, total, status, bakeRemainingMs }: Rollout): string {
   const bar = '#'.repeat(Math.min(BAR_CHARS, Math.ceil((BAR_CHARS * counts.accepted) / Math.max(1, total)))).padEnd(BAR_CHARS, '-');
   const seconds = Math.ceil((bakeRemainingMs ?? 0) / 1000);
@@ -66,7 +85,8 @@ export class Progress {
   readonly #output: Output;
   /** Lines that are printed only once, however often the rollout is read. */
   readonly #printed = new Set<string>();
-  #stages = 0;
+  /** The reach that was printed last for each stage. */
+  readonly #stages = new Map<string, string>();
   #last = '';
 
   constructor(output: Output) {
@@ -88,11 +108,10 @@ export class Progress {
   async show(rollout: Rollout): Promise<void> {
     const { state, status, plan, publishedVersion } = rollout;
     const { isTerminal, columns } = this.#output;
-    const lines = stageLines(rollout);
-    // The line of the current stage changes with each batch that it selects.
-    const stages = this.#unprinted(lines.slice(Math.max(0, this.#stages - 1)));
-    this.#stages = lines.length;
-    await this.lines([...stages, ...this.#unprinted([...(isActive(state) ? shareLines(rollout) : []), ...eventLines(rollout)])]);
+    await this.lines([
+      ...this.#stageLines(rollout),
+      ...this.#unprinted([...(isActive(state) ? [...shareLines(rollout), ...sourceLines(rollout)] : []), ...eventLines(rollout)]),
+    ]);
     if (state !== 'running') await this.line(state === 'published' ? `published, version ${publishedVersion}` : status);
     else if (isTerminal) await this.#output.write(ERASE_LINE + printable(liveLine(rollout)).slice(0, Math.max(BAR_CHARS, columns - 1)));
     else if (plan.bake === 'manual') await this.line(status);
@@ -100,6 +119,16 @@ export class Progress {
 
   async clear(): Promise<void> {
     if (this.#output.isTerminal) await this.#output.write(ERASE_LINE);
+  }
+
+  /** A stage is named once. Its further batches, such as the canaries that follow the first one of a shared value, continue that line. */
+  #stageLines(rollout: Rollout): readonly string[] {
+    return stagesOf(rollout).flatMap(({ name, reach }, at, all) => {
+      const before = this.#stages.get(name);
+      this.#stages.set(name, reach);
+      if (before === undefined) return `${name}: ${reach}`;
+      return before === reach || at < all.length - 1 ? [] : `  now ${reach}`;
+    });
   }
 
   #unprinted(texts: readonly string[]): readonly string[] {

@@ -31,8 +31,10 @@ export async function restartsOf({ client, read }: Connection, namespace?: strin
   }
 }
 
-function holdLine({ namespace, service, status }: RestartHold): string {
-  return `${namespace}: ${status}. Write a fix, or: confman rollout release ${namespace} --service ${service}`;
+export function holdLines(restarts: Restarts | null | undefined): readonly string[] {
+  const lineOf = ({ namespace, service, status }: RestartHold): string =>
+    `${namespace}: ${status}. Write a fix, or: confman rollout release ${namespace} --service ${service}`;
+  return truncateList(restarts?.holds.map(lineOf) ?? [], HOLDS_SHOWN_MAX);
 }
 
 /**
@@ -57,7 +59,7 @@ export function sourceLines(restarts: Restarts | null | undefined, action = 'sta
   ]);
 }
 
-export async function noteSources({ io }: Run, lines: readonly string[]): Promise<void> {
+export async function printNotes({ io }: Run, lines: readonly string[]): Promise<void> {
   for (const line of lines) await io.stderr.write(`confman: ${line}\n`);
 }
 
@@ -66,7 +68,7 @@ export function restartLines(restarts: Restarts | null | undefined, qualified = 
   if (restarts === undefined) return [];
   if (restarts === null) return ['it is unknown whether instances are held back or on last known good values'];
   const lines = [
-    ...truncateList(restarts.holds.map(holdLine), HOLDS_SHOWN_MAX),
+    ...holdLines(restarts),
     ...CONDITIONS.flatMap((condition) => conditionLine(restarts, condition, qualified) ?? []),
     ...sourceLines(restarts),
   ];
@@ -85,7 +87,7 @@ export async function release(run: Run, [namespaceText]: readonly string[]): Pro
         ? `${namespace}: nothing was released, because ${service === undefined ? 'no service is' : 'that service is not'} on hold\n`
         : `${namespace}: released ${countOf(data.released, 'hold')}; one instance per service tries the values again, and another failure holds back the rest\n`,
     );
-    await noteSources(run, sourceLines(await restartsOf(connection, namespace)));
+    await printNotes(run, sourceLines(await restartsOf(connection, namespace)));
   });
 }
 
@@ -125,6 +127,6 @@ export async function clients(run: Run, [namespaceText, keyText]: readonly strin
     const hidden = counts.has + counts.told + counts.behind - readers.length;
     if (hidden > 0) await run.io.stderr.write(`confman: ${hidden} more are not listed\n`);
     if (missing.length > 0) await run.io.stderr.write(`confman: clients of ${missing.join(', ')} are not listed: no response\n`);
-    await noteSources(run, sourceLines(restarts));
+    await printNotes(run, sourceLines(restarts));
   });
 }

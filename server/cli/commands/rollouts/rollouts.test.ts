@@ -57,7 +57,7 @@ test('starts, pauses, resumes, advances and watches', async () => {
   const { publishedVersion } = await r.until({ state: 'published' }, 'accepted');
   expect(await cli(r, 'rollout status NS --watch')).toMatchObject({
     code: 0,
-    stdout: `stage 1 of 4: 1 of 1 instance\n${[2, 3, 4].map((stage) => `stage ${stage} of 4: skipped, because it adds no instance\n`).join('')}published, version ${publishedVersion}\n`,
+    stdout: `stage 1 of 4: 1 of 1 instance\npublished, version ${publishedVersion}\n`,
   });
   expect(await cli(r, 'rollout rollback NS')).toMatchObject({
     code: 4,
@@ -141,6 +141,8 @@ test('shows holds and fallbacks, and releases a hold', async () => {
     /rollout release \S+ --service web\n1 instance on last known good.*apply failed.*\n1 instance held back/,
   );
   expect((await cli(r, 'clients NS')).stdout).toMatch(/web-\d +held back/);
+  expect((await cli(r, 'rollout status NS')).stdout).toMatch(/^\S+: a direct write is on hold\n/);
+  expect((await cli(r, 'rollout rollback NS')).stderr).toMatch(/a direct write is on hold\n.*Write a fix/);
   expect((await cli(r, 'rollout release NS --service web')).stdout).toContain('released 1 hold');
   await eventually(r, 'rollout status NS').toContain('2 instances on last known good values');
 });
@@ -171,7 +173,7 @@ test('progress names each batch, failing check and departure once', async () => 
     'stage 1 of 1: 3 of 10 instances',
     '  api 2 of 8, web 1 of 2',
     '  waiting for web-1 (the HTTP probe returned status 500)',
-    'stage 1 of 1: 5 of 10 instances',
+    '  now 5 of 10 instances',
     '  api 4 of 8, web 1 of 2',
     '  1 instance of web shut down',
   ]);

@@ -5,6 +5,7 @@ import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import { failureText } from '../../../../lib/contract/instances.ts';
 import { type RolloutAction, isActive } from '../../../../lib/contract/rollouts.ts';
+import type { Restarts } from '../../../../lib/contract/schemas/restarts.ts';
 import type { Rollout, RolloutInstance } from '../../../../lib/contract/schemas/rollouts.ts';
 import { confirmOption, flagOption, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
 import { withClient } from '../../with-client.ts';
@@ -15,10 +16,29 @@ import type { Run } from '../../declaration.ts';
 import { announce, coverageLines, linesText } from './coverage.ts';
 import { planOf } from './plan.ts';
 import { immediateCommand, returnLines, stageLines } from './progress.ts';
-import { noteSources, restartLines, restartsOf, sourceLines } from './restarts.ts';
+import { holdLines, printNotes, restartLines, restartsOf, sourceLines } from './restarts.ts';
 import { afterStart, watchRollout } from './wait.ts';
 
 const LATEST = { consistency: 'linearizable' } as const;
+/** The status is needed most when the cluster does not confirm it. */
+const CONFIRM_MS = 2000;
+const NO_QUORUM = 'without a quorum, rollouts stand still and instances keep their values: see confman status';
+
+/** Replaces the advice to read with another consistency, which these commands cannot follow. */
+function withoutQuorum(cause: unknown): never {
+  if (!isConfmanError(cause, 'read-index-timeout')) throw cause;
+  throw new CommandError(`${cause.message} (${cause.code})\n  ${NO_QUORUM}`, EXIT.unavailable, { cause });
+}
+
+async function quorumLines({ client, write }: Connection, namespace: string): Promise<readonly string[]> {
+  try {
+    await client.changeRequests.previewRollout(namespace, { ...write, ...LATEST, maxWaitMs: CONFIRM_MS, retry: false, session: false });
+    return [];
+  } catch (error) {
+    const isUnconfirmed = isConfmanError(error) && (error.code === 'read-index-timeout' || error.code === 'no-leader');
+    return isUnconfirmed ? [`no leader has confirmed this status, so it may be out of date; ${NO_QUORUM}`] : [];
+  }
+}
 
 function argumentsOf([namespace, number]: readonly string[]): readonly [string, number | undefined] {
   return [namespaceArgument(namespace), number === undefined ? undefined : numberArgument(number, 'the number of the request', 1)];
@@ -35,15 +55,19 @@ async function onlyOpenRequest({ client, write }: Connection, namespace: string)
 async function nameOf(run: Run, connection: Connection, args: readonly string[], action: string): Promise<RequestName> {
   const [namespace, given] = argumentsOf(args);
   if (given !== undefined) return { namespace, number: given };
-  const { latest } = (await connection.client.changeRequests.previewRollout(namespace, { ...connection.write, ...LATEST })).data;
-  const sources = isActive(latest?.state) ? [] : sourceLines(await restartsOf(connection, namespace), action);
-  if (latest === null) throw new CommandError([noRolloutText(namespace, sources.length > 0), ...sources].join('\n  '), EXIT.notFound);
-  await noteSources(run, sources);
+  const { client, write } = connection;
+  const { latest } = (await client.changeRequests.previewRollout(namespace, { ...write, ...LATEST }).catch(withoutQuorum)).data;
+  const restarts = isActive(latest?.state) ? undefined : await restartsOf(connection, namespace);
+  const sources = sourceLines(restarts, action);
+  if (latest === null)
+    throw new CommandError([noRolloutText(namespace, restarts), ...holdLines(restarts), ...sources].join('\n  '), EXIT.notFound);
+  await printNotes(run, sources);
   return { namespace, number: latest.number };
 }
 
-function noRolloutText(namespace: string, hasSources: boolean): string {
-  return `${namespace} has had no rollout${hasSources ? ' of its own' : ''}`;
+function noRolloutText(namespace: string, restarts: Restarts | null | undefined): string {
+  if (restarts?.holds.some(({ kind }) => kind === 'write') === true) return `${namespace}: a direct write is on hold`;
+  return `${namespace} has had no rollout${restarts?.sources === undefined ? '' : ' of its own'}`;
 }
 
 export async function start(run: Run, args: readonly string[]): Promise<undefined> {
@@ -71,8 +95,12 @@ export async function status(run: Run, args: readonly string[]): Promise<undefin
   await withClient(run, async (connection) => {
     if (flagOption(run, 'watch')) return watchRollout(run, connection, await nameOf(run, connection, args, 'status'));
     const { client, read, output } = connection;
-    const preview = (await client.changeRequests.previewRollout(namespace, read)).data;
-    const restarts = await restartsOf(connection, namespace);
+    const [{ data: preview }, restarts, unconfirmed] = await Promise.all([
+      client.changeRequests.previewRollout(namespace, read),
+      restartsOf(connection, namespace),
+      quorumLines(connection, namespace),
+    ]);
+    await printNotes(run, unconfirmed);
     const connected = [
       `connected instances: ${preview.instances}, other readers: ${preview.otherReaders}`,
       ...coverageLines(preview),
@@ -80,9 +108,7 @@ export async function status(run: Run, args: readonly string[]): Promise<undefin
     ];
     const number = given ?? preview.latest?.number;
     if (number === undefined)
-      return print(run.io, output, { ...preview, restarts }, () =>
-        linesText([noRolloutText(namespace, restarts?.sources !== undefined), ...connected]),
-      );
+      return print(run.io, output, { ...preview, restarts }, () => linesText([noRolloutText(namespace, restarts), ...connected]));
     const { data } = await client.changeRequests.rollout({ namespace, number }, read);
     const returning = data.state === 'rolled-back' && data.id === preview.latest?.id ? (restarts?.returning ?? 0) : 0;
     const lines = [
@@ -113,7 +139,8 @@ export function control(action: RolloutAction): (run: Run, args: readonly string
     await withClient(run, async (connection) => {
       const { client, write, output } = connection;
       const name = await nameOf(run, connection, args, action);
-      const latest = async (): Promise<Rollout> => (await client.changeRequests.rollout(name, { ...write, ...LATEST })).data;
+      const latest = async (): Promise<Rollout> =>
+        (await client.changeRequests.rollout(name, { ...write, ...LATEST }).catch(withoutQuorum)).data;
       const { id, plan } = await latest();
       // Without a limit every rollback is immediate, and the nodes may not know the field.
       const immediate = (flagOption(run, 'immediate') && plan.maxUnavailable !== undefined) || undefined;

@@ -3,6 +3,7 @@ import { afterAll, expect, test } from 'vitest';
 import { EventReader } from '../../../http/testing/sse.ts';
 import { type RolloutFixture, rolloutFixture } from '../../../features/rollouts/testing/rollout-fixture.ts';
 import { TestWorkspace } from '../../testing/test-io.ts';
+import { Progress } from './progress.ts';
 
 const prepared = rolloutFixture();
 const workspace = new TestWorkspace();
@@ -51,6 +52,16 @@ test('name the source that is rolling out', async () => {
   for (const line of ['rollout status NS', 'rollout status NS --watch', 'clients NS'])
     expect(await cli(line)).toContain(`the source ${r.n.name} is rolling out #1: confman rollout status ${r.n.name}`);
   expect(await cli('rollout rollback NS')).toContain(`confman rollout rollback ${r.n.name}`);
+});
+
+test('the progress of a source says why its first stage bakes twice', async () => {
+  const r = await shared();
+  await Promise.all([consumerOf(r, 'web'), consumerOf(r, 'api')]);
+  await r.start();
+  let written = '';
+  const progress = new Progress({ isTerminal: false, columns: 80, write: (text) => Promise.resolve(void (written += String(text))) });
+  await progress.show(await r.until({ counts: { selected: 1 } }));
+  expect(written).toMatch(/^stage 1 of 4: 1 of 4 instances\n.*\n {2}a shared value bakes on one instance first/);
 });
 
 test('name the source that holds back their service, and no other consumer', async () => {

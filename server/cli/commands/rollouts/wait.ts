@@ -13,7 +13,7 @@ import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { printable } from '../../text-table.ts';
 import { UNKNOWN_COVERAGE, previewOf } from './coverage.ts';
-import { Progress, returnLines } from './progress.ts';
+import { Progress, fetchAdvice, returnLines } from './progress.ts';
 
 const POLL_MS = 500;
 const APPROVAL_POLL_MS = 2000;
@@ -61,7 +61,7 @@ async function untilEnded(run: Run, connection: Connection, name: RequestName, p
     // The change is published, so an interruption must no longer fail the command.
     const atEnd = (await previewOf(connection, name.namespace).catch(() => null)) ?? atStart;
     await progress.lines(atEnd === null ? [UNKNOWN_COVERAGE] : gapLines(finalCoverage(atStart ?? atEnd, atEnd)));
-  } else await progress.lines(returnLines(ended));
+  } else await progress.lines([...fetchAdvice(ended), ...returnLines(ended)]);
   return ended;
 }
 
