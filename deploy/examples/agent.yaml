@@ -52,7 +52,7 @@ spec:
           ports: [{ name: http, containerPort: 8080 }]
           startupProbe: { httpGet: { port: http, path: /health }, periodSeconds: 1, failureThreshold: 60 }
           readinessProbe: { httpGet: { port: http, path: /health }, periodSeconds: 2, failureThreshold: 1 }
-          # This outlasts the agent's --startup-timeout (60 s), so that a bad candidate is rejected before the container is killed.
+          # This outlasts three failed checks of the agent, so that a candidate which begins to fail is rejected before the container is killed.
           livenessProbe: { httpGet: { port: http, path: /health }, periodSeconds: 10, failureThreshold: 9 }
           # Time for the agent's last check, and for the Service to drop the pod.
           lifecycle: { preStop: { sleep: { seconds: 10 } } }

@@ -37,7 +37,10 @@ export class Deployment {
   }
 
   /** Starts servers under `run`. */
-  async launch(count: number, { service = 'web', flags = HTTP_PROBE, liveness = 'run', env }: ServiceOptions = {}): Promise<readonly Pod[]> {
+  async launch(
+    count: number,
+    { service = 'web', flags = HTTP_PROBE, liveness = 'run', env }: ServiceOptions = {},
+  ): Promise<readonly Pod[]> {
     const { namespace, folder } = this.fleet;
     const ports = await freePorts(2 * count);
     const pods = Array.from({ length: count }, (_, at) => {

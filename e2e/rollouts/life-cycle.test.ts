@@ -196,7 +196,10 @@ describe.concurrent('a deployment', () => {
     await web.fleet.start('better', { bake: '1s' });
     await until('the canary starts', () => canary?.values.includes('better'));
     await canary?.delete('SIGTERM');
-    expect(await web.fleet.until()).toMatchObject({ state: 'paused', status: expect.stringMatching(/shut down.*web-0|web-0.*shut down/) as unknown });
+    expect(await web.fleet.until()).toMatchObject({
+      state: 'paused',
+      status: expect.stringMatching(/shut down.*web-0|web-0.*shut down/) as unknown,
+    });
     await web.fleet.control('resume');
     expect(await web.fleet.until()).toMatchObject({ state: 'published' });
   });

@@ -135,16 +135,16 @@ test('in an outage it starts from last known good values, marks them stale, and 
 test('blocking queries wake for their own paths, and their index never falls', async () => {
   const { get, waiting } = await start();
   const index = async (path: string) => (await get(`/v1/kv/${path}`)).headers['x-consul-index']!;
-  const [ofKey, ofTree] = [await index('shop/prod/v'), await index('shop/?recurse')];
+  const [ofKey, ofTree] = [await index('shop/prod/v'), await index('shop/?keys')];
   const [one, tree] = [get(`/v1/kv/shop/prod/v?index=${ofKey}`), get(`/v1/kv/shop/?keys&index=${ofTree}`)];
   await waiting(2);
   await put('db/host', 'h');
   expect(JSON.parse((await tree).body)).toEqual(['shop/prod/db/host', 'shop/prod/v']);
   await waiting(1);
-  const grown = await index('shop/?recurse');
+  const grown = await index('shop/?keys');
   await client.config.delete('shop/prod', 'v');
   expect((await one).status).toBe(404);
-  expect(Number(await index('shop/?recurse'))).toBeGreaterThan(Number(grown));
+  expect(Number(await index('shop/?keys'))).toBeGreaterThan(Number(grown));
   // A caller is ahead after a restart with a clock that was set back.
   const ahead = Date.now() + 3_600_000;
   expect(Number(await index(`shop/prod/db/host?index=${ahead}`))).toBeGreaterThan(ahead);
@@ -182,7 +182,7 @@ test('an application that does not fetch all values ends the rollout, which says
   await expect
     .poll(rollout)
     .toMatchObject({ state: 'rolled-back', status: expect.stringMatching(/did not fetch.*confman run/) as unknown });
-  expect(log()).toMatch(/Not fetched: .*unread/);
+  expect(log()).toMatch(/Not fetched within --fetch-timeout: .*unread/);
   expect(JSON.parse((await get(RESOLVED)).body)).toEqual({ v: 'good' });
 });
 

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { failureText } from '../../../../../lib/contract/instances.ts';
+import { joinTruncated } from '../../../../../lib/kernel/truncate.ts';
 import { isLoopback } from '../../../../config/units.ts';
 import { flagOption, listOption, textOption } from '../../../arguments.ts';
 import type { Run } from '../../../declaration.ts';
@@ -69,14 +70,25 @@ function notifier(run: Run, { supervision, variables }: Parts): Outlet['notify']
   };
 }
 
-/** Completes a switch once the application has the values. */
-function deliverer(served: Served): Outlet['deliver'] {
-  return async (desired, signal) => {
-    const { keys } = desired.rendered;
-    const missed = await served.delivery.missed((key) => keys.includes('*') || keys.includes(key), signal);
-    if (missed.length === 0) return null;
-    const failure = { source: 'fetch' } as const;
-    return { failure, text: `${failureText(failure)}. Not fetched: ${missed.slice(0, KEYS_SHOWN_MAX).join(', ')}` };
+/** Completes a switch once the application has the values. Until then, the rollout's status says that it has not. */
+function deliverer(served: Served, { source, notice }: Parts): Outlet['deliver'] {
+  const failure = { source: 'fetch' } as const;
+  return async ({ rendered: { keys }, settings }, signal) => {
+    const clear = (): void => source.setFailing(settings, null);
+    let isLate = false as boolean;
+    const onLate = (late: readonly string[]): void => {
+      isLate = true;
+      notice(`waiting for the application to fetch the values of a rollout: ${joinTruncated(late, KEYS_SHOWN_MAX)}`);
+      source.setFailing(settings, failure);
+      // At once, or a shutdown would count as a rejection.
+      signal.addEventListener('abort', clear);
+    };
+    const missed = await served.delivery.missed((key) => keys.includes('*') || keys.includes(key), signal, onLate);
+    signal.removeEventListener('abort', clear);
+    if (missed.length > 0)
+      return { failure, text: `${failureText(failure)}. Not fetched within --fetch-timeout: ${joinTruncated(missed, KEYS_SHOWN_MAX)}` };
+    if (isLate && !signal.aborted) clear();
+    return null;
   };
 }
 
@@ -93,10 +105,9 @@ export async function agent(run: Run, texts: readonly string[]): Promise<number>
   const monitor = parsed(run, 'monitor', '--monitor', listenAddress);
   const only = listOption(run, 'only');
   const patterns = only.map(patternOf);
-  const fetchMs = durationOption(run, 'fetchTimeout', 60_000);
-  if (fetchMs < 100 || fetchMs > 3_600_000) throw new UsageError('--fetch-timeout is from 100ms to 1h');
-  // The application keeps running through a switch, so a candidate gets no more time for its first pass than other values.
-  const supervision = { ...supervisionOf(run, false), limitsCandidates: true };
+  const fetchMs = durationOption(run, 'fetchTimeout', null);
+  if (fetchMs !== null && (fetchMs < 100 || fetchMs > 3_600_000)) throw new UsageError('--fetch-timeout is from 100ms to 1h');
+  const supervision = supervisionOf(run, false);
   if (targets.length === 0) supervision.settleMs = durationOption(run, 'settle', 0);
   const served = new Served(namespaces, (key) => only.length === 0 || patterns.some((pattern) => pattern.test(key)), fetchMs);
   const status = new Status(served);
@@ -130,7 +141,7 @@ export async function agent(run: Run, texts: readonly string[]): Promise<number>
           served.show(namespaces.flatMap((name) => settings.find(({ namespace }) => namespace === name) ?? []));
         },
         notify: notifier(run, parts),
-        deliver: deliverer(served),
+        deliver: deliverer(served, parts),
         uses: served.includes,
         onDrain: () => {
           status.isDraining = true;

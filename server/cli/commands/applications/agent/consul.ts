@@ -137,11 +137,11 @@ export class Consul {
   async #wait(read: KvRead, confirmed: readonly string[], gone: AbortSignal): Promise<void> {
     const served = this.#served;
     const { index, waitMs } = read.parameters;
-    const deadlineMs = served.waits.nowMs() + waitMs;
-    await served.loaded(served.namespaces[0] ?? '', served.waits.nowMs() + MAX_WAIT_MS_DEFAULT, gone);
+    const sinceMs = served.waits.nowMs();
+    await served.loaded(served.namespaces[0] ?? '', sinceMs + MAX_WAIT_MS_DEFAULT, gone);
     if (index !== null) this.#paths.exceed(index);
     const isNews = (): boolean => index === null || index >= ADOPTED_MAX || this.#paths.find(read).index > index;
-    while (!isNews() && (await served.changed(deadlineMs, gone)));
+    while (!isNews() && (await served.polled(sinceMs, sinceMs + waitMs, gone)));
     await Promise.all(confirmed.map(async (namespace) => this.#confirm(namespace, gone)));
   }
 

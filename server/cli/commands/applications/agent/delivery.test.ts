@@ -39,6 +39,42 @@ test('a candidate that is published before its fetch is no failure', async () =>
   expect(await missedAfter(FETCH_MS, () => served.show([state({ v: 'better' })]))).toEqual([]);
 });
 
+test('by default, only its rollout limits the wait for a candidate, and its publication ends that', async () => {
+  served = new Served(['shop'], () => true, null);
+  const published = state({ v: 'good' });
+  served.show([published]);
+  served.show([state({ v: 'better' }, published)]);
+  const [onLate, onEnd] = [vi.fn<() => void>(), vi.fn<() => void>()];
+  void served.delivery.missed(() => false, new AbortController().signal, onLate).then(onEnd);
+  await vi.advanceTimersByTimeAsync(3_600_000);
+  expect([onLate.mock.calls, onEnd.mock.calls]).toEqual([[[['v']]], []]);
+  served.show([state({ v: 'better' })]);
+  await vi.advanceTimersByTimeAsync(0);
+  expect([onEnd.mock.calls, served.delivery.owedSinceMs()]).toEqual([[[[]]], Infinity]);
+});
+
+test('long polls end early only while a value is owed, and then once a second', async () => {
+  const first = state({ v: '1' });
+  served.show([first]);
+  served.delivery.gotKey(first, 'v');
+  const stopped = new AbortController();
+  let responses = 0;
+  const poll = async (): Promise<never> => {
+    for (; ; responses++) {
+      const sinceMs = performance.now();
+      while (await served.polled(sinceMs, sinceMs + 3_600_000, stopped.signal));
+    }
+  };
+  poll().catch(() => undefined);
+  await vi.advanceTimersByTimeAsync(FETCH_MS);
+  served.show([state({ v: '2' })]);
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(responses).toBe(10);
+  await vi.advanceTimersByTimeAsync(10 * FETCH_MS);
+  stopped.abort();
+  expect(responses).toBe(59);
+});
+
 test.each(['v', 'w'])('a further write to %s does not prolong the wait for an application that no longer reads', async (key) => {
   const first = state({ v: '1', w: '1' });
   served.show([first]);

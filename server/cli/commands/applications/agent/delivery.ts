@@ -1,17 +1,22 @@
 /** Tracks which changed values the application has yet to fetch. Until it has, a health check says nothing about them. */
 import { type Snapshot, differences } from '../../../../../lib/client/view/state.ts';
+import { REPORT_MS } from '../../../../../lib/contract/rollouts.ts';
 import { Alarm } from '../../../../services/streams/stream-event.ts';
 import { hasCandidate } from '../subscription/candidates.ts';
 
 /** Most prefixes that are remembered for a namespace. With more, the application counts as reading all of it. */
 const PREFIXES_MAX = 100;
+/** Default time that the application has for fetching published values. */
+const PUBLISHED_MS = 60_000;
+/** Shorter than the interval of reports, so that the report which ends a rollout at its timeout has the cause. */
+const LATE_MS = REPORT_MS / 2;
 
 /** Values are undefined for a key that does not exist. */
 interface Owed {
   readonly value: string | undefined;
   /** What the application has instead. */
   readonly had: string | undefined;
-  readonly dueMs: number;
+  readonly sinceMs: number;
 }
 
 class Reading {
@@ -31,13 +36,13 @@ function isCandidate({ entries, rollout }: Snapshot, key: string): boolean {
 
 export class Delivery {
   readonly #includes: (key: string) => boolean;
-  readonly #fetchMs: number;
+  readonly #fetchMs: number | null;
   readonly #readings = new Map<string, Reading>();
   #snapshots: readonly Snapshot[] = [];
   #alarm: Alarm | null = null;
 
-  /** @param fetchMs time that the application has for fetching a change */
-  constructor(includes: (key: string) => boolean, fetchMs: number) {
+  /** @param fetchMs time that the application has for fetching a change; null for the defaults */
+  constructor(includes: (key: string) => boolean, fetchMs: number | null) {
     this.#includes = includes;
     this.#fetchMs = fetchMs;
   }
@@ -46,6 +51,8 @@ export class Delivery {
   switched(snapshots: readonly Snapshot[]): void {
     for (const [at, after] of snapshots.entries()) this.#owe(this.#snapshots[at] ?? after.rollout?.published ?? after, after);
     this.#snapshots = snapshots;
+    // A publication changes no value, but it changes the time limit.
+    this.#alarm?.wake();
   }
 
   /** A candidate's values are always owed, and published ones if the application has read their keys before. */
@@ -58,8 +65,8 @@ export class Delivery {
       const value = entry?.value;
       if (value === previous?.value) continue;
       const isOnTrial = isCandidate(after, key);
-      const dueMs = (isOnTrial ? undefined : earlier?.dueMs) ?? performance.now() + this.#fetchMs;
-      if (value !== had && this.#includes(key) && (isOnTrial || reading.uses(key))) reading.owed.set(key, { value, had, dueMs });
+      const sinceMs = (isOnTrial ? undefined : earlier?.sinceMs) ?? performance.now();
+      if (value !== had && this.#includes(key) && (isOnTrial || reading.uses(key))) reading.owed.set(key, { value, had, sinceMs });
       else reading.owed.delete(key);
     }
   }
@@ -78,32 +85,60 @@ export class Delivery {
     for (const key of reading.owed.keys()) if (key.startsWith(prefix) && isOnPage(key)) this.#settle(reading, snapshot, key);
   }
 
+  /** Since when the application has had a value to fetch, for which its time is not up; Infinity if there is none. */
+  owedSinceMs(): number {
+    const nowMs = performance.now();
+    for (const snapshot of this.#snapshots)
+      for (const [key, { sinceMs }] of this.#of(snapshot).owed)
+        if (nowMs < sinceMs + this.#limitMs(isCandidate(snapshot, key))) return sinceMs;
+    return Infinity;
+  }
+
   /**
    * Waits until nothing is owed, or the time for one value is up. Published values are then written off. While a candidate is served, they
    * are not waited for, because no health check runs meanwhile and the candidate may have killed the application.
    *
    * @param isInFile whether a key reaches the application through a template
+   * @param onLate gets the keys of candidates, once, if the application does not fetch them promptly
    * @returns the keys of candidates that were not fetched in time
    */
-  async missed(isInFile: (key: string) => boolean, superseded: AbortSignal): Promise<readonly string[]> {
+  async missed(
+    isInFile: (key: string) => boolean,
+    superseded: AbortSignal,
+    onLate?: (keys: readonly string[]) => void,
+  ): Promise<readonly string[]> {
     const alarm = (this.#alarm = new Alarm());
-    while (!superseded.aborted) {
+    for (let isLate = false; !superseded.aborted;) {
       const isOnTrial = hasCandidate(this.#snapshots);
-      const awaited: { readonly key: string; readonly dueMs: number }[] = [];
+      const keys: string[] = [];
+      let firstMs = Infinity;
       for (const snapshot of this.#snapshots) {
         const reading = this.#of(snapshot);
-        for (const [key, { dueMs }] of reading.owed) {
+        for (const [key, { sinceMs }] of reading.owed) {
           if (isInFile(key) && !reading.uses(key)) reading.owed.delete(key);
-          else if (!isOnTrial || isCandidate(snapshot, key)) awaited.push({ key, dueMs });
+          else if (!isOnTrial || isCandidate(snapshot, key)) {
+            keys.push(key);
+            firstMs = Math.min(firstMs, sinceMs);
+          }
         }
       }
-      if (awaited.length === 0) break;
-      const restMs = awaited.reduce((first, { dueMs }) => Math.min(first, dueMs), Infinity) - performance.now();
-      if (restMs > 0) await alarm.sleep(Math.ceil(restMs), superseded);
-      else if (isOnTrial) return awaited.map(({ key }) => key);
+      if (keys.length === 0) break;
+      const waitedMs = performance.now() - firstMs;
+      if (isOnTrial && !isLate && waitedMs >= LATE_MS) {
+        isLate = true;
+        onLate?.(keys);
+      }
+      const restMs = this.#limitMs(isOnTrial) - waitedMs;
+      if (restMs > 0) await alarm.sleep(Math.ceil(Math.min(restMs, waitedMs < LATE_MS ? LATE_MS - waitedMs : PUBLISHED_MS)), superseded);
+      else if (isOnTrial) return keys;
       else for (const { owed } of this.#readings.values()) owed.clear();
     }
     return [];
+  }
+
+  /** By default, only the timeout of its rollout limits the wait for a candidate. */
+  #limitMs(isOnTrial: boolean): number {
+    return this.#fetchMs ?? (isOnTrial ? Infinity : PUBLISHED_MS);
   }
 
   #settle({ owed }: Reading, snapshot: Snapshot, key: string): void {

@@ -185,7 +185,7 @@ export class Rest {
     const served = this.#served;
     const known = request.headers['if-none-match'];
     const waitMs = longPollMs(request);
-    const deadlineMs = served.waits.nowMs() + waitMs;
+    const sinceMs = served.waits.nowMs();
     for (;;) {
       const before = served.snapshots;
       const state = await served.read(namespace, consistency, gone);
@@ -194,7 +194,8 @@ export class Rest {
       if (request.method === 'GET' && known?.trim() !== '*') served.delivery.gotPrefix(state.snapshot, '');
       const headers = [...this.#headers(state), 'etag', etag, ...(waitMs === 0 ? [] : ['preference-applied', `wait=${waitMs / 1000}`])];
       if (!isUnchanged(known, etag)) return { status: 200, headers: [...headers, 'content-type', contentType], body };
-      if (before === served.snapshots && !(await served.changed(deadlineMs, gone()))) return { status: 304, headers, body: '' };
+      if (before === served.snapshots && !(await served.polled(sinceMs, sinceMs + waitMs, gone())))
+        return { status: 304, headers, body: '' };
     }
   }
 

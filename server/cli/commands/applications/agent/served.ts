@@ -19,6 +19,8 @@ import { explain } from '../../../exit.ts';
 import { Delivery } from './delivery.ts';
 
 const WAITERS_MAX = 1024;
+/** Longest wait of a long poll while the application has another value to fetch. */
+const OWED_POLL_MS = 1000;
 const TOKEN_PROBLEMS: ReadonlySet<string> = new Set([...HISTORY_PROBLEMS, 'version-of-unknown-group']);
 
 /** A namespace as one read sees it. */
@@ -69,7 +71,7 @@ export class Served {
   readonly #withdrawnAtMs = new WeakMap<Snapshot, number>();
   readonly #alarms = new Set<Alarm>();
 
-  constructor(namespaces: readonly string[], isIncluded: (key: string) => boolean, fetchMs: number) {
+  constructor(namespaces: readonly string[], isIncluded: (key: string) => boolean, fetchMs: number | null) {
     this.namespaces = namespaces;
     this.includes = isIncluded;
     this.delivery = new Delivery(isIncluded, fetchMs);
@@ -191,6 +193,14 @@ export class Served {
         throw isConfmanError(error) ? refusalOf(error, mode, namespace) : error;
       })
       .finally(() => ends.release());
+  }
+
+  /**
+   * As `changed`, for a long poll that began at `sinceMs`. It ends early while other values are unfetched, because some libraries poll their
+   * paths one after another, as Spring Cloud Consul does.
+   */
+  async polled(sinceMs: number, deadlineMs: number, gone: AbortSignal): Promise<boolean> {
+    return this.changed(Math.min(deadlineMs, Math.max(sinceMs, this.delivery.owedSinceMs()) + OWED_POLL_MS), gone);
   }
 
   /** Waits for the next switch, or the deadline. @returns false at once if that has passed */

@@ -1,0 +1,89 @@
+/** Rollouts to applications behind agents that fetch late, or never. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { afterAll, beforeAll, test } from 'vitest';
+import { RealCluster } from '../cluster/cluster.ts';
+import { until } from '../cluster/until.ts';
+import { Fleet } from './fleet.ts';
+import { get } from './pod.ts';
+
+let cluster: RealCluster;
+beforeAll(async () => {
+  cluster = await RealCluster.start();
+});
+afterAll(async () => cluster.stop());
+
+/**
+ * Watches as Spring Cloud Consul does by default: one context after another, each for 55 s, and a pause of 1 s after each round. It
+ * refreshes for an index that no context has yet, and ignores a context without entries.
+ */
+async function watchInTurn(urls: readonly string[], onRefresh: () => Promise<void>, signal: AbortSignal): Promise<never> {
+  const indexes = new Map<string, string | null>();
+  for (const url of urls) indexes.set(url, (await fetch(`${url}?recurse`, { method: 'HEAD' })).headers.get('x-consul-index'));
+  for (await onRefresh(); ; await delay(1000, undefined, { signal }))
+    for (const url of urls) {
+      const response = await fetch(`${url}?recurse&wait=55s&index=${indexes.get(url)}`, { signal });
+      const index = response.headers.get('x-consul-index');
+      await response.text();
+      if (!response.ok) continue;
+      if (![...indexes.values()].includes(index)) await onRefresh();
+      indexes.set(url, index);
+    }
+}
+
+test.concurrent('a library that watches its prefixes in turn gets a candidate and its rollback, and refreshes once for each', async ({
+  expect,
+  onTestFinished,
+}) => {
+  const fleet = await Fleet.open(cluster, onTestFinished, 'application/v');
+  await fleet.client.config.put(fleet.namespace, 'shop/other', { value: 'unchanged' });
+  const base = `${await fleet.agent()}/v1/kv/${fleet.namespace}`;
+  const refreshed: (string | null)[] = [];
+  const ended = new AbortController();
+  onTestFinished(() => ended.abort());
+  const urls = ['shop,prod', 'shop', 'application,prod', 'application'].map((context) => `${base}/${context}/`);
+  watchInTurn(urls, async () => void refreshed.push(await get(`${base}/application/v?raw`)), ended.signal).catch(() => undefined);
+  await until('it has started', () => refreshed.length > 0);
+  await fleet.connected();
+  await fleet.start('better', { bake: 'manual', timeout: '45s' });
+  expect(await fleet.until(({ counts }) => counts.accepted === 1)).toMatchObject({ state: 'running' });
+  await fleet.control('rollback');
+  await until('it has returned', () => refreshed.length > 2);
+  expect(refreshed).toEqual(['good', 'better', 'good']);
+});
+
+test.concurrent('the status names values that are not fetched, and then a failing check, until the timeout of the plan', async ({
+  expect,
+  onTestFinished,
+}) => {
+  const fleet = await Fleet.open(cluster, onTestFinished);
+  const check = ['--health-command', 'test "$V" = good', '--min-uptime', '0s'];
+  const url = `${await fleet.agent(check)}/v1/kv/${fleet.namespace}/v?raw`;
+  const returned = async (): Promise<unknown> => until('it serves the published value', async () => (await get(url)) === 'good');
+  await returned();
+  await fleet.confirmed(1);
+  await fleet.start('bad', {});
+  const waitsFor = async (cause: string): Promise<string> => (await fleet.until(({ status }) => status.includes(cause))).state;
+  expect([await waitsFor('did not fetch'), await get(url), await waitsFor('health command')]).toEqual(['running', 'bad', 'running']);
+  await fleet.control('rollback');
+  await returned();
+
+  const { code, out } = await fleet.put('better', '--accept-timeout', '3s');
+  expect([code, out]).toEqual([7, expect.stringMatching(/rolled back: web-0 did not accept within 3s \(the application did not fetch/)]);
+  expect([out, fleet.members[0]?.log]).toEqual([
+    expect.stringContaining('raise --accept-timeout'),
+    expect.stringContaining('to fetch the values of a rollout: v\n'),
+  ]);
+});
+
+test.concurrent('an agent that is stopped before its application has fetched a candidate does not reject it', async ({
+  expect,
+  onTestFinished,
+}) => {
+  const fleet = await Fleet.open(cluster, onTestFinished);
+  for (const at of [0, 1]) await get(`${await fleet.agent(at === 0 ? ['--canary'] : [])}/v1/kv/${fleet.namespace}/v`);
+  await fleet.confirmed(2);
+  await fleet.start('better', {});
+  await fleet.until(({ status }) => status.includes('did not fetch'));
+  await fleet.stop(0);
+  expect(await fleet.until()).toMatchObject({ state: 'paused', cause: 'left' });
+});
