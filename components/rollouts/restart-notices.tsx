@@ -2,7 +2,7 @@
 
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import { conditionLine } from '../../lib/changes/restart-text.ts';
+import { conditionLine, downOnHold, unavailableLine } from '../../lib/changes/restart-text.ts';
 import type { RestartHold, Restarts, SourceRestarts } from '../../lib/contract/schemas/restarts.ts';
 import { joinTruncated } from '../../lib/kernel/truncate.ts';
 import { useOpenRequests } from '../shell/queries/use-open-requests.ts';
@@ -23,12 +23,19 @@ export interface RestartNoticesProps {
 
 /** The services of a namespace that are on hold, and the instances that do not run its current values. */
 export function RestartNotices({ namespace, restarts }: RestartNoticesProps): ReactElement {
-  const { holds, counts } = restarts;
+  const { holds, counts, unavailable = [] } = restarts;
+  // Every restart makes an instance unavailable for a moment, which matters only if others wait for it.
+  const isFailing = unavailable.some(({ state }) => state === 'failing');
+  const down = isFailing || counts.waiting > 0 ? unavailableLine(unavailable) : null;
   const lines = (['fallback', 'held', 'waiting'] as const).flatMap((condition) => conditionLine(restarts, condition) ?? []);
   return (
     <section aria-label={`Restarts in ${namespace}`} className="flex flex-col gap-2 break-words empty:hidden">
       {holds.slice(0, HOLDS_SHOWN_MAX).map((hold) => (
-        <HoldNotice key={`${hold.service} ${hold.kind} ${hold.since}`} hold={hold} />
+        <HoldNotice
+          key={`${hold.service} ${hold.kind} ${hold.since}`}
+          hold={hold}
+          isBlocked={downOnHold(restarts, hold.service).length > 0}
+        />
       ))}
       {holds.length > HOLDS_SHOWN_MAX ? <p className="text-xs text-ink-soft">and {holds.length - HOLDS_SHOWN_MAX} more holds</p> : null}
       {lines.length === 0 ? null : (
@@ -43,6 +50,7 @@ export function RestartNotices({ namespace, restarts }: RestartNoticesProps): Re
           {lines.join('. ')}.
         </Notice>
       )}
+      {down === null ? null : <Notice look={isFailing ? 'warn' : 'wait'} title={`${namespace}: ${down}`} />}
       {restarts.sources?.map((source) => (
         <SourceNotice key={source.namespace} source={source} />
       ))}
@@ -59,7 +67,13 @@ function SourceNotice({ source: { namespace, rollout, heldServices } }: { readon
   return <Notice look="info" title={`${namespace} #${rollout} is being rolled out, so some instances may run other inherited values`} />;
 }
 
-function HoldNotice({ hold: { namespace, service, status } }: { readonly hold: RestartHold }): ReactElement {
+function HoldNotice({
+  hold: { namespace, service, status },
+  isBlocked,
+}: {
+  readonly hold: RestartHold;
+  readonly isBlocked: boolean;
+}): ReactElement {
   const { client } = useConsole().reader;
   const queries = useQueryClient();
   const { mutate, isPending, error } = useMutation({
@@ -75,6 +89,7 @@ function HoldNotice({ hold: { namespace, service, status } }: { readonly hold: R
   return (
     <Notice look="bad" title={`${namespace}: ${status}`} actions={useMay('editor', namespace) ? release : undefined}>
       Write a fix, or release the hold, so that another instance tries the same values.
+      {isBlocked ? ' None does while the instances that are down use up maxUnavailable.' : null}
       <p role="alert" className="font-medium text-bad empty:hidden">
         {error?.message}
       </p>

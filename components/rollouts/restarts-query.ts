@@ -8,7 +8,9 @@ export const BUSY_MS = 2000;
 const IDLE_MS = 10_000;
 
 export function isNotable(restarts: Restarts | undefined): restarts is Restarts {
-  return restarts !== undefined && restarts.holds.length + restarts.instances.length + (restarts.sources?.length ?? 0) > 0;
+  if (restarts === undefined) return false;
+  const { holds, instances, sources = [], unavailable = [] } = restarts;
+  return holds.length + instances.length + sources.length + unavailable.length > 0;
 }
 
 /**

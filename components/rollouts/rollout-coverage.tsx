@@ -1,5 +1,5 @@
 import type { ReactElement } from 'react';
-import { gapLines, serviceLines } from '../../lib/changes/rollout-text.ts';
+import { gapLines, obstacleLines, serviceLines } from '../../lib/changes/rollout-text.ts';
 import { countOf } from '../../lib/kernel/count-of.ts';
 import type { RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
 
@@ -13,7 +13,7 @@ export function RolloutCoverage({ preview }: { readonly preview: RolloutPreview 
           <li key={line}>{line}</li>
         ))}
       </ul>
-      {gapLines(preview).map((line) => (
+      {[...gapLines(preview), ...obstacleLines(preview)].map((line) => (
         <p key={line} className="font-medium text-warn first-letter:uppercase">
           {line}.
         </p>

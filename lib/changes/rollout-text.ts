@@ -3,6 +3,7 @@ import { countOf } from '../kernel/count-of.ts';
 import type { Rollout, RolloutPreview, RolloutService, ServicePreview } from '../contract/schemas/rollouts.ts';
 import { type Plan, isActive, planMs } from '../contract/rollouts.ts';
 import { truncateList } from '../kernel/truncate.ts';
+import { unavailableLine } from './restart-text.ts';
 
 const SERVICES_SHOWN_MAX = 10;
 
@@ -37,6 +38,15 @@ export function gapLines({ coverage, otherReaders }: RolloutPreview): readonly s
     [uncovered.length, `not covered: ${uncovered.join(', ')}; these get the change untested, all at once`],
     [withoutHealthCheck, `no health check: ${countOf(withoutHealthCheck, 'instance')}; errors and hangs go unnoticed there`],
     [coverage === undefined ? 1 : 0, 'until all nodes are upgraded, rollouts do not tell services apart or limit restarts'],
+  );
+}
+
+/** A line for each kind of instance that can stop a rollout. */
+export function obstacleLines({ coverage }: RolloutPreview): readonly string[] {
+  const { down = [], held = 0 } = coverage ?? {};
+  return nonZero(
+    [down.length, `${unavailableLine(down)}; these count against maxUnavailable`],
+    [held, `on hold after a failed restart: ${countOf(held, 'instance')}; the rollout pauses unless it replaces the held values`],
   );
 }
 

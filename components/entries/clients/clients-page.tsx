@@ -1,6 +1,6 @@
 'use client';
 
-import { useQueries } from '@tanstack/react-query';
+import { useQueries, useQuery } from '@tanstack/react-query';
 import { useSearchParams } from 'next/navigation';
 import type { ReactElement, ReactNode } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
@@ -17,13 +17,15 @@ import { cx } from '../../ui/cx.ts';
 import { Link } from '../../ui/link.tsx';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { Table, Td, Th } from '../../ui/table.tsx';
-import { CONDITION_LABELS, LOCKED_OUT_LABEL } from '../../../lib/changes/restart-text.ts';
+import { CONDITION_LABELS, LOCKED_OUT_LABEL, unavailableText } from '../../../lib/changes/restart-text.ts';
 import { failureText } from '../../../lib/contract/instances.ts';
 import type { ReaderRow } from '../../../lib/contract/schemas/readers.ts';
 import { formatBareToken, parseToken } from '../../../lib/contract/token.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import { rolloutQuery } from '../../rollouts/queries.ts';
+import { restartsQuery } from '../../rollouts/restarts-query.ts';
 import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
+import type { UnavailableInstance } from '../../../lib/contract/schemas/rollouts.ts';
 import { useLayers } from '../../policies/environment.tsx';
 import { readersQuery } from './queries.ts';
 import { useClients } from './clients-link.tsx';
@@ -61,6 +63,7 @@ export function ClientsPage({ namespace, requestsBar }: { readonly namespace: st
   const query = useClients(namespace, key, undefined);
   const list = query.data?.data;
   const candidates = useCandidates(namespace, key);
+  const unavailable = new Map(useQuery(restartsQuery(reader, namespace)).data?.data.unavailable?.map((one) => [one.name, one]));
   return (
     <>
       <NamespaceHeader namespace={namespace} current="clients" />
@@ -106,7 +109,7 @@ export function ClientsPage({ namespace, requestsBar }: { readonly namespace: st
             </thead>
             <tbody>
               {list.readers.map((row) => (
-                <ClientRow key={row.name} row={row} candidate={candidates.get(row.name)} />
+                <ClientRow key={row.name} row={row} candidate={candidates.get(row.name)} unavailable={unavailable.get(row.name)} />
               ))}
             </tbody>
           </Table>
@@ -117,7 +120,13 @@ export function ClientsPage({ namespace, requestsBar }: { readonly namespace: st
   );
 }
 
-function ClientRow({ row, candidate }: { readonly row: ReaderRow; readonly candidate: string | undefined }): ReactElement {
+interface ClientRowProps {
+  readonly row: ReaderRow;
+  readonly candidate: string | undefined;
+  readonly unavailable: UnavailableInstance | undefined;
+}
+
+function ClientRow({ row, candidate, unavailable }: ClientRowProps): ReactElement {
   const { name, revision, has, since, reportedAt, connected, condition, failure } = row;
   const state = row.stalled ? 'stalled' : (row.state ?? 'told');
   return (
@@ -126,6 +135,8 @@ function ClientRow({ row, candidate }: { readonly row: ReaderRow; readonly candi
       <Td>
         {row.lockedOut === true ? (
           <Badge tone="bad">{LOCKED_OUT_LABEL}</Badge>
+        ) : unavailable !== undefined && condition === undefined ? (
+          <Badge tone={unavailable.state === 'failing' ? 'bad' : 'accent'}>{unavailableText(unavailable)}</Badge>
         ) : candidate !== undefined && condition === undefined && !row.stalled ? (
           <Badge tone="accent">Running the candidate of {candidate}</Badge>
         ) : (

@@ -1,5 +1,5 @@
 /** Tells before and after a rollout which readers it protects. */
-import { gapLines, serviceLines } from '../../../../lib/changes/rollout-text.ts';
+import { gapLines, obstacleLines, serviceLines } from '../../../../lib/changes/rollout-text.ts';
 import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { RolloutPreview } from '../../../../lib/contract/schemas/rollouts.ts';
@@ -31,5 +31,6 @@ export function linesText(lines: readonly string[]): string {
 export async function announce({ io }: Run, connection: Connection, namespace: string): Promise<void> {
   const preview = await previewOf(connection, namespace);
   if (preview === null) return io.stderr.write(linesText([UNKNOWN_COVERAGE]));
-  return io.stderr.write(linesText([`${namespace}: ${countOf(preview.instances, 'instance')} can take part`, ...coverageLines(preview)]));
+  const title = `${namespace}: ${countOf(preview.instances, 'instance')} can take part`;
+  return io.stderr.write(linesText([title, ...coverageLines(preview), ...obstacleLines(preview)]));
 }

@@ -1,18 +1,26 @@
 /** Shows instances that do not run the current values, and releases those that are held back. */
-import { CONDITION_LABELS, LOCKED_OUT_LABEL, conditionLine } from '../../../../lib/changes/restart-text.ts';
+import {
+  CONDITION_LABELS,
+  LOCKED_OUT_LABEL,
+  conditionLine,
+  downOnHold,
+  unavailableLine,
+  unavailableText,
+} from '../../../../lib/changes/restart-text.ts';
 import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { failureText } from '../../../../lib/contract/instances.ts';
 import { CONDITIONS } from '../../../../lib/contract/restarts.ts';
 import type { ReaderRow } from '../../../../lib/contract/schemas/readers.ts';
 import type { RestartHold, Restarts, SourceRestarts } from '../../../../lib/contract/schemas/restarts.ts';
+import type { UnavailableInstance } from '../../../../lib/contract/schemas/rollouts.ts';
 import { formatBareToken, parseToken } from '../../../../lib/contract/token.ts';
 import { joinTruncated, truncateList } from '../../../../lib/kernel/truncate.ts';
 import { keyArgument, namespaceArgument, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { print } from '../../print.ts';
-import { ago } from '../../text-table.ts';
+import { ago, printable } from '../../text-table.ts';
 import { withClient } from '../../with-client.ts';
 
 const HOLDS_SHOWN_MAX = 10;
@@ -69,31 +77,46 @@ export function restartLines(restarts: Restarts | null | undefined, qualified = 
   if (restarts === null) return ['it is unknown whether instances are held back or on last known good values'];
   const lines = [
     ...holdLines(restarts),
+    unavailableLine(restarts.unavailable, qualified) ?? [],
     ...CONDITIONS.flatMap((condition) => conditionLine(restarts, condition, qualified) ?? []),
     ...sourceLines(restarts),
-  ];
+  ].flat();
   return lines.length === 0 || restarts.missing.length === 0
     ? lines
     : [...lines, `instances of ${restarts.missing.join(', ')} are not counted`];
+}
+
+/** @param restarts the state before the release */
+function releaseEffect(restarts: Restarts | null | undefined, service: string | undefined): string {
+  const down = printable(unavailableLine(downOnHold(restarts, service)) ?? '');
+  return down === ''
+    ? '; one instance per service tries the values again, and another failure holds back the rest'
+    : `, but no instance tries the values while those that are down use up maxUnavailable\n${down}. Repair or stop them, or write a fix`;
 }
 
 export async function release(run: Run, [namespaceText]: readonly string[]): Promise<undefined> {
   const [namespace, service] = [namespaceArgument(namespaceText), textOption(run, 'service')];
   await withClient(run, async (connection) => {
     const { client, write, output } = connection;
+    const before = await restartsOf(connection, namespace);
     const { data } = await client.restarts.release(namespace, { ...write, service });
     await print(run.io, output, data, () =>
       data.released === 0
         ? `${namespace}: nothing was released, because ${service === undefined ? 'no service is' : 'that service is not'} on hold\n`
-        : `${namespace}: released ${countOf(data.released, 'hold')}; one instance per service tries the values again, and another failure holds back the rest\n`,
+        : `${namespace}: released ${countOf(data.released, 'hold')}${releaseEffect(before, service)}\n`,
     );
-    await printNotes(run, sourceLines(await restartsOf(connection, namespace)));
+    await printNotes(run, sourceLines(before));
   });
 }
 
-function statusOf({ state, stalled, connected, condition, failure, lockedOut }: ReaderRow, inSource?: string): string {
+function statusOf(
+  { state, stalled, connected, condition, failure, lockedOut }: ReaderRow,
+  inSource?: string,
+  unavailable?: UnavailableInstance,
+): string {
   if (lockedOut === true) return LOCKED_OUT_LABEL;
-  const progress = inSource ?? (stalled ? 'stopped confirming' : STATE_LABELS[state ?? 'told']);
+  const progress =
+    (unavailable && unavailableText(unavailable)) ?? inSource ?? (stalled ? 'stopped confirming' : STATE_LABELS[state ?? 'told']);
   const cause = failure === undefined ? '' : `: ${failureText(failure)}`;
   return `${condition === undefined ? progress : CONDITION_LABELS[condition] + cause}${connected ? '' : ', disconnected'}`;
 }
@@ -115,11 +138,12 @@ export async function clients(run: Run, [namespaceText, keyText]: readonly strin
     const [{ data }, restarts] = await Promise.all([client.readers.list(namespace, { ...read, key }), restartsOf(connection, namespace)]);
     const { readers, counts, missing } = data;
     const inSources = statusesIn(restarts?.sources ?? []);
-    await print(run.io, output, { ...data, sources: restarts?.sources }, () => ({
+    const unavailable = new Map(restarts?.unavailable?.map((one) => [one.name, one]));
+    await print(run.io, output, { ...data, sources: restarts?.sources, unavailable: restarts?.unavailable }, () => ({
       header: ['CLIENT', 'STATUS', key === undefined ? 'VERSION' : 'REVISION', 'LAST REPORT'],
       rows: readers.map((row) => [
         row.name,
-        statusOf(row, inSources.get(row.name)),
+        statusOf(row, inSources.get(row.name), unavailable.get(row.name)),
         key === undefined ? (row.has === null ? '-' : formatBareToken(parseToken(row.has))) : String(row.revision ?? '-'),
         row.reportedAt === null ? '-' : ago(row.reportedAt, Date.now()),
       ]),
