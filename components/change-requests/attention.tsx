@@ -28,6 +28,7 @@ function useFailing(): ReadonlyMap<string, ReadonlySet<string>> {
   const add = (namespace: string, name: string): unknown => failing.set(namespace, (failing.get(namespace) ?? new Set<string>()).add(name));
   for (const { namespace, instance } of restarts?.holds ?? []) add(namespace, instance);
   for (const { namespace, name, condition } of restarts?.instances ?? []) if (condition === 'fallback') add(namespace, name);
+  for (const { namespace, name, state } of restarts?.unavailable ?? []) if (state === 'failing') add(namespace, name);
   return failing;
 }
 

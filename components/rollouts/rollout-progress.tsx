@@ -1,5 +1,5 @@
 import type { ReactElement } from 'react';
-import { serviceProgress } from '../../lib/changes/rollout-text.ts';
+import { instanceStatus, serviceProgress } from '../../lib/changes/rollout-text.ts';
 import { countOf } from '../../lib/kernel/count-of.ts';
 import { failureText } from '../../lib/contract/instances.ts';
 import { isActive } from '../../lib/contract/rollouts.ts';
@@ -15,6 +15,8 @@ const STATUS_LABELS = {
   rejected: 'Rejected',
   unaffected: 'Unaffected',
   left: 'Shut down',
+  withdrawn: 'Withdrawn',
+  'timed out': 'Timed out',
 } as const;
 
 const REASON_LABELS = { invalid: 'invalid value', exited: 'exited', 'command-failed': 'command failed', unhealthy: 'unhealthy' } as const;
@@ -27,6 +29,8 @@ const TONES = {
   rejected: 'bad',
   unaffected: 'neutral',
   left: 'neutral',
+  withdrawn: 'neutral',
+  'timed out': 'bad',
 } as const;
 const CURRENT = { running: 'bg-accent', paused: 'bg-warn-mark', published: 'bg-ok-mark', 'rolled-back': 'bg-bad-mark' } as const;
 
@@ -73,7 +77,9 @@ export function RolloutServices({ rollout }: { readonly rollout: Rollout }): Rea
 }
 
 /** The selected instances, failures first. */
-export function RolloutInstances({ rollout: { instances, counts } }: { readonly rollout: Rollout }): ReactElement {
+export function RolloutInstances({ rollout }: { readonly rollout: Rollout }): ReactElement {
+  const { counts } = rollout;
+  const instances = rollout.instances.map((one) => ({ ...one, status: instanceStatus(rollout, one) }));
   const hidden = Object.values(counts).reduce((sum, count) => sum + count, 0) - instances.length;
   return (
     <ul aria-label="Instances" className="divide-y border-t text-sm empty:hidden">

@@ -1,8 +1,9 @@
 /** Rollouts to applications behind agents that fetch late, or never. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { afterAll, beforeAll, test } from 'vitest';
+import { afterAll, beforeAll, describe, test } from 'vitest';
 import { RealCluster } from '../cluster/cluster.ts';
 import { until } from '../cluster/until.ts';
+import { freePorts } from '../cluster/ports.ts';
 import { Fleet } from './fleet.ts';
 import { get } from './pod.ts';
 
@@ -73,6 +74,7 @@ test.concurrent('the status names values that are not fetched, and then a failin
     expect.stringContaining('raise --accept-timeout'),
     expect.stringContaining('to fetch the values of a rollout: v\n'),
   ]);
+  expect((await fleet.cli('rollout', 'status', fleet.namespace)).out).toMatch(/timed out +web-0/);
 });
 
 test.concurrent('an agent that is stopped before its application has fetched a candidate does not reject it', async ({
@@ -86,4 +88,47 @@ test.concurrent('an agent that is stopped before its application has fetched a c
   await fleet.until(({ status }) => status.includes('did not fetch'));
   await fleet.stop(0);
   expect(await fleet.until()).toMatchObject({ state: 'paused', cause: 'left' });
+});
+
+describe.concurrent('an agent whose application has not been started', () => {
+  /** Starts an agent, and an application that polls it. */
+  async function addRunning(fleet: Fleet, onEnd: (stop: () => void) => void, flags: readonly string[] = []): Promise<void> {
+    poll(fleet, await fleet.agent(flags), onEnd);
+  }
+
+  function poll({ namespace }: Fleet, url: string, onEnd: (stop: () => void) => void): void {
+    const timer = setInterval(() => void get(`${url}/v1/kv/${namespace}/v`), 250);
+    onEnd(() => clearInterval(timer));
+  }
+
+  test.for([
+    ['no option', []],
+    ['a health check', ['--health-command', 'test -e started']],
+    ['a health check that has failed for good', ['--health-command', 'test -e started', '--startup-timeout', '1s']],
+    ['a fetch timeout', ['--fetch-timeout', '1s']],
+    ['a reload URL', ['--reload-url', 'http://127.0.0.1:PORT/']],
+  ] as const)('gets no good value rolled back, with %s', async ([, flags], { expect, onTestFinished }) => {
+    const fleet = await Fleet.open(cluster, onTestFinished);
+    const [port] = await freePorts(1);
+    await fleet.agent(['--canary', ...flags.map((flag) => flag.replace('PORT', String(port)))]);
+    await addRunning(fleet, onTestFinished);
+    await fleet.connected();
+    await fleet.start('better', { stages: [100], bake: '1s', timeout: '10s', maxUnavailable: 2 });
+    expect(await fleet.until()).toMatchObject({ state: 'published' });
+  });
+
+  test('pauses the rollout if it uses up the limit, and takes part once the application runs', async ({ expect, onTestFinished }) => {
+    const fleet = await Fleet.open(cluster, onTestFinished);
+    const url = await fleet.agent();
+    await addRunning(fleet, onTestFinished);
+    await fleet.connected();
+    await fleet.start('better', { stages: [100], bake: '1s', timeout: '10s' });
+    expect(await fleet.until()).toMatchObject({
+      state: 'paused',
+      status: expect.stringMatching(/web-0 is down.*did not fetch/) as unknown,
+    });
+    poll(fleet, url, onTestFinished);
+    await fleet.control('resume');
+    expect(await fleet.until()).toMatchObject({ state: 'published', counts: { accepted: 2 } });
+  });
 });

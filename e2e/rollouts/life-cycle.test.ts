@@ -85,6 +85,21 @@ describe.concurrent('a held instance', () => {
     expect(started.err).toMatch(/held|hold/);
   });
 
+  test('is told for whom it waits, also after a release', async ({ expect, onTestFinished }) => {
+    const web = await Deployment.open(cluster, onTestFinished);
+    const { fleet } = web;
+    await fleet.client.policies.put(fleet.namespace, PACED);
+    await web.add(2, { flags: [...OFTEN, '--startup-timeout', '6s'], liveness: null });
+    await fleet.client.config.put(fleet.namespace, 'v', { value: 'errors' });
+    const shows = async (text: RegExp): Promise<unknown> =>
+      until(`the status has ${text}`, async () => text.test((await fleet.cli('rollout', 'status', fleet.namespace)).out));
+    await shows(/1 instance unavailable: web-\d \(.* for \d+ s: the HTTP probe returned status 500\)\n1 instance (waiting|held)/);
+    await shows(/a direct write is on hold/);
+    expect((await fleet.cli('rollout', 'release', fleet.namespace)).out).toMatch(/released 1 hold, but no instance.*\n.*web-\d \(failing/);
+    await shows(/1 instance waiting/);
+    expect(web.reachedBy('errors')).toHaveLength(1);
+  });
+
   test.for(['stalls', 'crashes'] as const)('returns from a rollback, if the first to return %s and is replaced', async (fault, context) => {
     const { expect, onTestFinished } = context;
     const web = await Deployment.open(cluster, onTestFinished);
@@ -149,7 +164,11 @@ describe.concurrent('an instance that fails for a reason of its own', () => {
   async function withFailing(web: Deployment, count: number): Promise<Pod> {
     const failing = (await web.add(count, { flags: OFTEN, liveness: null }))[1]!;
     setFault([failing], 'fails');
-    await until('its check fails', () => failing.stderr.includes('500'));
+    const { client, namespace } = web.fleet;
+    await until(
+      'it is known to fail',
+      async () => (await client.restarts.status({ namespace })).data.unavailable?.[0]?.state === 'failing',
+    );
     return failing;
   }
 
@@ -157,7 +176,12 @@ describe.concurrent('an instance that fails for a reason of its own', () => {
     const web = await Deployment.open(cluster, onTestFinished);
     const { fleet } = web;
     await withFailing(web, 2);
-    await fleet.start('errors', { bake: '1s', timeout: '5s' });
+    const outputs = await Promise.all([
+      fleet.cli('rollout', 'status', fleet.namespace),
+      fleet.cli('clients', fleet.namespace),
+      fleet.put('errors', '--bake', '1s', '--accept-timeout', '5s', '--detach'),
+    ]);
+    for (const { out, err } of outputs) expect(out + err).toMatch(/web-1\W+failing for \d+ s: the HTTP probe returned status 500/);
     const rollout = await fleet.until();
     expect(web.pods[0]?.values).toEqual(['good']);
     expect(rollout).toMatchObject({ state: 'paused', status: expect.stringContaining('web-1') as unknown });

@@ -1,6 +1,6 @@
 /** Describes in words what a rollout protects and what it does not, for the console and the command line alike. */
 import { countOf } from '../kernel/count-of.ts';
-import type { Rollout, RolloutPreview, RolloutService, ServicePreview } from '../contract/schemas/rollouts.ts';
+import type { Rollout, RolloutInstance, RolloutPreview, RolloutService, ServicePreview } from '../contract/schemas/rollouts.ts';
 import { type Plan, isActive, planMs } from '../contract/rollouts.ts';
 import { truncateList } from '../kernel/truncate.ts';
 import { unavailableLine } from './restart-text.ts';
@@ -73,6 +73,15 @@ export function planEffect({ stages, bake }: Pick<Plan, 'stages' | 'bake'>, { co
       ? 'You advance each stage by hand'
       : `It takes at least ${seconds < 120 ? `${seconds} s` : `${Math.floor(seconds / 60)} min`}`;
   return `Reaches ${steps} ${instances === 1 ? 'instance' : 'instances'}. ${time}.`;
+}
+
+/** The status of an instance for display. After a rollback the API keeps the last one, although the instance no longer takes the candidate. */
+export function instanceStatus(
+  { state }: Pick<Rollout, 'state'>,
+  { status }: Pick<RolloutInstance, 'status'>,
+): RolloutInstance['status'] | 'withdrawn' | 'timed out' {
+  if (state !== 'rolled-back') return status;
+  return status === 'selected' ? 'withdrawn' : status === 'applying' ? 'timed out' : status;
 }
 
 /** How far a rollout has got in one service. */

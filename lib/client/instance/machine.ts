@@ -42,7 +42,7 @@ import {
   andThen,
   unready,
 } from './values.ts';
-import { confirm, fail, onChecked, onLoadEnded, onLoaded, onNotLoaded, onReported, onWorked } from './verdicts.ts';
+import { confirm, fail, onAbsent, onChecked, onLoadEnded, onLoaded, onNotLoaded, onReported, onWorked } from './verdicts.ts';
 
 /** Time for which a request that has replaced another is kept. Otherwise frequent writes would end each one before its response. */
 const askAgainMs = 1000;
@@ -152,6 +152,8 @@ function react<W extends Wanted>(state: Supervisor<W>, event: SupervisorEvent<W>
       return onNotLoaded(state, event.failure, options);
     case 'load-ended':
       return [onLoadEnded(state, event.overdue, options), []];
+    case 'absent':
+      return [onAbsent(state, event.failure, options), []];
     case 'checked':
       return onChecked(state, event.health, nowMs, options);
     case 'reported':

@@ -104,6 +104,14 @@ describe('permits', () => {
     expect(world.take()).toEqual(['availability 2 ready', 'accept 2']);
   });
 
+  test.for([false, true])('a program that never reads is excused, unless it has passed a check: %s', (hasPassed) => {
+    const world = new World(wanted(1), { starts: false, reloads: true, checked: true, minUptimeMs: 0, reported: true });
+    world.check(hasPassed ? null : status500);
+    world.change(candidate(wanted(2), wanted(1)));
+    for (const type of ['absent', 'not-loaded'] as const) world.event({ type, failure: { source: 'fetch' } });
+    expect(world.take().includes('reject 2 fetch')).toBe(hasPassed);
+  });
+
   test('a program that recovers says so, unless it has fallen back', () => {
     for (const fallback of [false, true]) {
       const world = healthy({ paced: true, fallback });

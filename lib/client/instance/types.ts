@@ -112,6 +112,8 @@ export type SupervisorEvent<W extends Wanted> =
   | { readonly type: 'loaded' }
   /** It has not, because a file could not be written or the reload has failed. A retry may still lead to `loaded` or `outdated`. */
   | { readonly type: 'not-loaded'; readonly failure: Failure }
+  /** The program has never read its values, and does not take those of its candidate either. It may not have been started. */
+  | { readonly type: 'absent'; readonly failure: Failure }
   /** The program has to get its files again, at once. */
   | { readonly type: 'outdated' }
   /** An earlier load has finished late, so the program has to get its current values again. */

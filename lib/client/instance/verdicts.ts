@@ -23,6 +23,11 @@ export function onNotLoaded<W extends Wanted>(state: Supervisor<W>, failure: Fai
   return isExcused(state) && ['reload', 'fetch'].includes(failure.source) ? [state, []] : fail(state, failure, options);
 }
 
+/** The program counts as down since before its candidate, unless a passed check has shown that it runs. */
+export function onAbsent<W extends Wanted>(state: Supervisor<W>, failure: Failure, { checked: hasCheck }: SupervisorOptions): Supervisor<W> {
+  return hasCheck && state.hasWorked ? state : { ...state, outage: { status: 'failing', failure } };
+}
+
 /** A pass during the load says nothing about its result, so the permit waits for the next one. */
 export function onLoadEnded<W extends Wanted>(state: Supervisor<W>, overdue: Failure | null, options: SupervisorOptions): Supervisor<W> {
   const evidence = { ...state.evidence, isProven: state.evidence.isProven && !options.checked };

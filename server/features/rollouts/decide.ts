@@ -1,7 +1,7 @@
 /** The decisions of a rollout, as a pure state machine: from the replicated state, the reports and the time to at most one command. */
 import { type Failure, failureText } from '../../../lib/contract/instances.ts';
 import { HEALTH_FAILURES_MAX, type RolloutCause, SILENT_MS, planMs } from '../../../lib/contract/rollouts.ts';
-import { type Decision, type Observation, type Timers, type Tracked, firstOf, stop } from './observation.ts';
+import { type Decision, type Observation, type Timers, type Tracked, firstOf, isFailedCheck, stop } from './observation.ts';
 import { deserted, progress, shareOf } from './progress.ts';
 import { type Service, excusedOf, hasServices, tally } from './tally.ts';
 
@@ -89,7 +89,7 @@ function ofInstances(services: readonly Service[], { active, silent }: Timers, {
     const decision = stop(head, 'rollback', cause, `${firstOf(instances.get(ids[0] ?? '')?.name, ids.length)} ${text}${why}`, ids);
     return hasServices(plan) ? { ...decision, failure } : decision;
   };
-  const isFailing = (id: string): boolean => failureOf(id) !== undefined;
+  const isFailing = (id: string): boolean => isFailedCheck(failureOf(id));
   // An instance that has left with a failure has said that this is no verdict.
   const left = services.flatMap((service) => service.left.flatMap(({ instance, failure }) => (failure === undefined ? instance : [])));
   const unheard = services.flatMap((service) => {

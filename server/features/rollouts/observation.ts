@@ -114,6 +114,11 @@ export function stop(
   return { kind: 'rollout-control', id, sequence, action, cause, text, blamed: blamed.slice(0, BLAMED_MAX) };
 }
 
+/** Whether a report says that the program fails. One that has yet to fetch its candidate is only late. */
+export function isFailedCheck(failure: Failure | undefined): boolean {
+  return failure !== undefined && failure.source !== 'fetch';
+}
+
 /** A process that follows a namespace both directly and as a source, or for several consumers, counts once. */
 export function processCount(connected: readonly Connected[]): number {
   return new Set(connected.map(({ process, instance }) => process ?? instance)).size;

@@ -124,6 +124,7 @@ test('shows a paced rollback, and forces it', async () => {
   const force = `confman rollout rollback ${r.n.name} 1 --immediate\n`;
   expect((await cli(r, 'rollout rollback NS')).stdout).toContain(force);
   await eventually(r, 'rollout status NS').toContain(`still on the candidate: 1 instance. To return all at once: ${force}`);
+  expect((await cli(r, 'rollout status NS')).stdout).toMatch(/\n {2}withdrawn +web-1 .*\n {2}withdrawn +web-2 /);
   expect((await cli(r, 'rollout rollback NS --immediate')).stdout).toContain('all instances return at once');
   await eventually(r, 'rollout status NS').not.toContain('still on the candidate');
 });

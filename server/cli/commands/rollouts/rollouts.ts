@@ -1,5 +1,5 @@
 /** The `rollout` commands. */
-import { serviceProgress } from '../../../../lib/changes/rollout-text.ts';
+import { instanceStatus, serviceProgress } from '../../../../lib/changes/rollout-text.ts';
 import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
@@ -85,9 +85,10 @@ export async function start(run: Run, args: readonly string[]): Promise<undefine
   });
 }
 
-function instanceLine({ status: state, name, caller, service, stage, failure }: RolloutInstance): string {
+function instanceLine(rollout: Rollout, instance: RolloutInstance): string {
+  const { name, caller, service, stage, failure } = instance;
   const owners = [...new Set([service ?? caller, caller])].join(', ');
-  return `  ${state.padEnd(10)} ${name} (${owners}, stage ${stage})${failure === undefined ? '' : `: ${failureText(failure)}`}`;
+  return `  ${instanceStatus(rollout, instance).padEnd(10)} ${name} (${owners}, stage ${stage})${failure === undefined ? '' : `: ${failureText(failure)}`}`;
 }
 
 export async function status(run: Run, args: readonly string[]): Promise<undefined> {
@@ -119,7 +120,7 @@ export async function status(run: Run, args: readonly string[]): Promise<undefin
       ...connected,
       ...stageLines(data),
       ...(data.services ?? []).map((service) => `service ${service.name}: ${serviceProgress(data, service)}`),
-      ...data.instances.map(instanceLine),
+      ...data.instances.map((instance) => instanceLine(data, instance)),
       ...(data.nextCursor === null ? [] : ['  and more']),
     ];
     return print(run.io, output, { ...data, restarts }, () => linesText(lines));

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { failureText } from '../../../../../lib/contract/instances.ts';
+import { type Failure, failureText } from '../../../../../lib/contract/instances.ts';
 import { joinTruncated } from '../../../../../lib/kernel/truncate.ts';
 import { isLoopback } from '../../../../config/units.ts';
 import { flagOption, listOption, textOption } from '../../../arguments.ts';
@@ -58,20 +58,26 @@ function servingPlan(plan: Plan, served: Served, only: readonly string[]): Plan 
   };
 }
 
+/** Called when a candidate does not get through to the application, which may not have been started. */
+type OnUndelivered = (failure: Failure) => void;
+
 /** Sends the POST of `--reload-url`. */
-function notifier(run: Run, { supervision, variables }: Parts): Outlet['notify'] {
+function notifier(run: Run, { supervision, variables }: Parts, onUndelivered: OnUndelivered): Outlet['notify'] {
   let isFirst = true;
   return async (desired, signal) => {
     // The application may not have started yet.
     const mayFail = isFirst;
     isFirst = false;
     const fault = await supervision.reloadUrl?.({ variables: variables(desired), timeoutMs: commandTimeoutMs(run), signal });
-    return mayFail ? null : (fault ?? null);
+    if (mayFail || !fault) return null;
+    // The application may have refused a file, which it gets without a read.
+    if (desired.candidate !== undefined && desired.rendered.files.length === 0 && !signal.aborted) onUndelivered(fault.failure);
+    return fault;
   };
 }
 
 /** Completes a switch once the application has the values. Until then, the rollout's status says that it has not. */
-function deliverer(served: Served, { source, notice }: Parts): Outlet['deliver'] {
+function deliverer(served: Served, { source, notice }: Parts, onUndelivered: OnUndelivered): Outlet['deliver'] {
   const failure = { source: 'fetch' } as const;
   return async ({ rendered: { keys }, settings }, signal) => {
     const clear = (): void => source.setFailing(settings, null);
@@ -79,16 +85,19 @@ function deliverer(served: Served, { source, notice }: Parts): Outlet['deliver']
     const onLate = (late: readonly string[]): void => {
       isLate = true;
       notice(`waiting for the application to fetch the values of a rollout: ${joinTruncated(late, KEYS_SHOWN_MAX)}`);
+      onUndelivered(failure);
       source.setFailing(settings, failure);
       // At once, or a shutdown would count as a rejection.
       signal.addEventListener('abort', clear);
     };
     const missed = await served.delivery.missed((key) => keys.includes('*') || keys.includes(key), signal, onLate);
     signal.removeEventListener('abort', clear);
-    if (missed.length > 0)
-      return { failure, text: `${failureText(failure)}. Not fetched within --fetch-timeout: ${joinTruncated(missed, KEYS_SHOWN_MAX)}` };
-    if (isLate && !signal.aborted) clear();
-    return null;
+    if (missed.length === 0) {
+      if (isLate && !signal.aborted) clear();
+      return null;
+    }
+    onUndelivered(failure);
+    return { failure, text: `${failureText(failure)}. Not fetched within --fetch-timeout: ${joinTruncated(missed, KEYS_SHOWN_MAX)}` };
   };
 }
 
@@ -113,6 +122,9 @@ export async function agent(run: Run, texts: readonly string[]): Promise<number>
   const status = new Status(served);
   let driver: Driver | null = null;
   const reject = (): void => driver?.dispatch({ type: 'not-loaded', failure: { source: 'application' } });
+  const onUndelivered: OnUndelivered = (failure) => {
+    if (!served.delivery.hasRead) driver?.dispatch({ type: 'absent', failure });
+  };
   const access = new Access(token, 'path' in address);
   const listeners: Listener[] = [];
   const open = async (flag: string, ...args: Parameters<typeof listen>): Promise<void> => {
@@ -140,8 +152,8 @@ export async function agent(run: Run, texts: readonly string[]): Promise<number>
             if (!matchesAny(patternOf(pattern), settings)) onNotice(`--only '${pattern}' matches no key`);
           served.show(namespaces.flatMap((name) => settings.find(({ namespace }) => namespace === name) ?? []));
         },
-        notify: notifier(run, parts),
-        deliver: deliverer(served, parts),
+        notify: notifier(run, parts, onUndelivered),
+        deliver: deliverer(served, parts, onUndelivered),
         uses: served.includes,
         onDrain: () => {
           status.isDraining = true;

@@ -40,6 +40,7 @@ export class Delivery {
   readonly #readings = new Map<string, Reading>();
   #snapshots: readonly Snapshot[] = [];
   #alarm: Alarm | null = null;
+  #hasRead = false;
 
   /** @param fetchMs time that the application has for fetching a change; null for the defaults */
   constructor(includes: (key: string) => boolean, fetchMs: number | null) {
@@ -71,9 +72,15 @@ export class Delivery {
     }
   }
 
+  /** Whether the application has ever read values. */
+  get hasRead(): boolean {
+    return this.#hasRead;
+  }
+
   /** The application has got one key of a snapshot, or learned that it is absent. */
   gotKey(snapshot: Snapshot, key: string): void {
     const reading = this.#of(snapshot);
+    this.#hasRead = true;
     if (snapshot.entries.has(key)) reading.keys.add(key);
     this.#settle(reading, snapshot, key);
   }
@@ -81,6 +88,7 @@ export class Delivery {
   /** The application has got the keys with a prefix. @param isOnPage narrows them to one page of a list */
   gotPrefix(snapshot: Snapshot, prefix: string, isOnPage: (key: string) => boolean = () => true): void {
     const reading = this.#of(snapshot);
+    this.#hasRead = true;
     reading.prefixes.add(reading.prefixes.size < PREFIXES_MAX || reading.prefixes.has(prefix) ? prefix : '');
     for (const key of reading.owed.keys()) if (key.startsWith(prefix) && isOnPage(key)) this.#settle(reading, snapshot, key);
   }
