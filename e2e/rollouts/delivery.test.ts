@@ -1,4 +1,6 @@
 /** Rollouts to applications behind agents that fetch late, or never. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { RealCluster } from '../cluster/cluster.ts';
@@ -92,8 +94,8 @@ test.concurrent('an agent that is stopped before its application has fetched a c
 
 describe.concurrent('an agent whose application has not been started', () => {
   /** Starts an agent, and an application that polls it. */
-  async function addRunning(fleet: Fleet, onEnd: (stop: () => void) => void, flags: readonly string[] = []): Promise<void> {
-    poll(fleet, await fleet.agent(flags), onEnd);
+  async function addRunning(fleet: Fleet, onEnd: (stop: () => void) => void): Promise<void> {
+    poll(fleet, await fleet.agent(), onEnd);
   }
 
   function poll({ namespace }: Fleet, url: string, onEnd: (stop: () => void) => void): void {
@@ -103,8 +105,7 @@ describe.concurrent('an agent whose application has not been started', () => {
 
   test.for([
     ['no option', []],
-    ['a health check', ['--health-command', 'test -e started']],
-    ['a health check that has failed for good', ['--health-command', 'test -e started', '--startup-timeout', '1s']],
+    ['a health check', ['--health-command', 'test -e started', '--startup-timeout', '1s']],
     ['a fetch timeout', ['--fetch-timeout', '1s']],
     ['a reload URL', ['--reload-url', 'http://127.0.0.1:PORT/']],
   ] as const)('gets no good value rolled back, with %s', async ([, flags], { expect, onTestFinished }) => {
@@ -117,17 +118,21 @@ describe.concurrent('an agent whose application has not been started', () => {
     expect(await fleet.until()).toMatchObject({ state: 'published' });
   });
 
-  test('pauses the rollout if it uses up the limit, and takes part once the application runs', async ({ expect, onTestFinished }) => {
+  test.for([
+    ['no option', []],
+    ['a health check', ['--health-command', 'test -e started']],
+  ] as const)('pauses the rollout if it uses up the limit, until that runs, with %s', async ([, flags], { expect, onTestFinished }) => {
     const fleet = await Fleet.open(cluster, onTestFinished);
-    const url = await fleet.agent();
+    const url = await fleet.agent(flags);
     await addRunning(fleet, onTestFinished);
     await fleet.connected();
     await fleet.start('better', { stages: [100], bake: '1s', timeout: '10s' });
     expect(await fleet.until()).toMatchObject({
       state: 'paused',
-      status: expect.stringMatching(/web-0 is down.*did not fetch/) as unknown,
+      status: expect.stringMatching(/web-0 is down/) as unknown,
     });
     poll(fleet, url, onTestFinished);
+    writeFileSync(join(fleet.folder, 'started'), '');
     await fleet.control('resume');
     expect(await fleet.until()).toMatchObject({ state: 'published', counts: { accepted: 2 } });
   });
