@@ -63,6 +63,13 @@ test(
       restart = new Promise((resolve) => (finishRestart = resolve));
       await request.button('Roll back').click();
       await expect(request.main).toContainText('Still on the candidate: 2 instances');
+      await expect(page.getByRole('list', { name: 'Instances' }).getByText('Withdrawn')).toHaveCount(3);
+      const overview = await page.context().newPage();
+      await overview.goto(paths.clients(namespace));
+      await expect(overview.getByRole('table', { name: 'Clients' }).getByText(/holding a restart permit for \d+ s/)).toHaveCount(1);
+      await overview.goto(paths.namespace(namespace));
+      await expect(overview.getByRole('region', { name: `Restarts in ${namespace}` })).toContainText(/1 instance unavailable: web-\d/);
+      await overview.close();
       await request.button('Roll back at once').click();
       await expect.poll(() => regions).toEqual(['eu', 'eu', 'eu']);
       finishRestart();

@@ -105,11 +105,22 @@ describe.concurrent('one instance per service gets a value', () => {
     const web = await Deployment.open(cluster, onTestFinished);
     const a = services === 2 ? await web.add(8, { service: 'a' }) : [];
     const b = await web.add(services === 2 ? 2 : 4, { service: 'b', liveness: 'program', flags: HEALTH_COMMAND });
-    const { code, out } = await web.fleet.put('errors-in-b', '--bake', '1s');
-    expect([code, out]).toEqual([7, expect.stringMatching(/rolled back: b-\d+ /)]);
+    await web.fleet.start('errors-in-b', { bake: '1s' });
+    // Before the first pass, nothing tells this from a deployment.
+    expect((await web.fleet.until()).status).toMatch(/^paused: .*shut down.*: b-\d+, before a first passed check \(the health command/);
+    await web.fleet.control('rollback');
     await web.serve('good');
     expect(web.reachedBy('errors-in-b', a)).toHaveLength(services - 1);
     expect([web.reachedBy('errors-in-b', b).map(({ livenessKills }) => livenessKills), await web.fleet.revision()]).toEqual([[1], 1]);
+  });
+
+  test('for which a liveness probe kills it after a good start', async ({ expect, onTestFinished }) => {
+    const web = await Deployment.open(cluster, onTestFinished);
+    await web.add(2, { liveness: 'program', flags: [...HTTP_PROBE, '--health-interval', '1h'] });
+    const canary = await web.canaryOf('errors-later');
+    await trigger(canary);
+    expect([await web.fleet.until(), canary.livenessKills]).toMatchObject([{ state: 'rolled-back', cause: 'rejected' }, 1]);
+    expect(web.reachedBy('errors-later')).toHaveLength(1);
   });
 
   test('that crashes one of two services with the same API key', async ({ expect, onTestFinished }) => {

@@ -165,7 +165,7 @@ test.concurrent('SIGKILL for the first instance during a bake of 1 s rolls back'
 });
 
 test.concurrent.for([
-  ['false', '5s', 'timeout'],
+  ['test "$V" = good', '5s', 'timeout'],
   ['test "$V" = good || mkdir passed-once', '5m', 'rejected'],
 ] as const)('the health command "%s" rolls back', async ([command, timeout, cause], { expect, onTestFinished }) => {
   const fleet = await Fleet.open(cluster, onTestFinished);
