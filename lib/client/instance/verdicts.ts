@@ -24,7 +24,11 @@ export function onNotLoaded<W extends Wanted>(state: Supervisor<W>, failure: Fai
 }
 
 /** The program counts as down since before its candidate, unless a passed check has shown that it runs. */
-export function onAbsent<W extends Wanted>(state: Supervisor<W>, failure: Failure, { checked: hasCheck }: SupervisorOptions): Supervisor<W> {
+export function onAbsent<W extends Wanted>(
+  state: Supervisor<W>,
+  failure: Failure,
+  { checked: hasCheck }: SupervisorOptions,
+): Supervisor<W> {
   return hasCheck && state.hasWorked ? state : { ...state, outage: { status: 'failing', failure } };
 }
 

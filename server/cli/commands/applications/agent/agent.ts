@@ -116,7 +116,7 @@ export async function agent(run: Run, texts: readonly string[]): Promise<number>
   const patterns = only.map(patternOf);
   const fetchMs = durationOption(run, 'fetchTimeout', null);
   if (fetchMs !== null && (fetchMs < 100 || fetchMs > 3_600_000)) throw new UsageError('--fetch-timeout is from 100ms to 1h');
-  const supervision = supervisionOf(run, false);
+  const supervision = { ...supervisionOf(run, false) };
   if (targets.length === 0) supervision.settleMs = durationOption(run, 'settle', 0);
   const served = new Served(namespaces, (key) => only.length === 0 || patterns.some((pattern) => pattern.test(key)), fetchMs);
   const status = new Status(served);
