@@ -30,9 +30,17 @@ function withoutQuorum(cause: unknown): never {
   throw new CommandError(`${cause.message} (${cause.code})\n  ${NO_QUORUM}`, EXIT.unavailable, { cause });
 }
 
-async function quorumLines({ client, write }: Connection, namespace: string): Promise<readonly string[]> {
+/** Warns if no leader confirms the status, unless the user has chosen how fresh it must be. */
+async function quorumLines({ client, read, write }: Connection, namespace: string): Promise<readonly string[]> {
+  if (read.consistency !== undefined || read.onTimeout !== undefined) return [];
   try {
-    await client.changeRequests.previewRollout(namespace, { ...write, ...LATEST, maxWaitMs: CONFIRM_MS, retry: false, session: false });
+    await client.changeRequests.previewRollout(namespace, {
+      ...write,
+      ...LATEST,
+      maxWaitMs: write.maxWaitMs ?? CONFIRM_MS,
+      retry: false,
+      session: false,
+    });
     return [];
   } catch (error) {
     const isUnconfirmed = isConfmanError(error) && (error.code === 'read-index-timeout' || error.code === 'no-leader');
