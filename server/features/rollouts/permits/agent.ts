@@ -4,7 +4,7 @@ import { SILENT_MS } from '../../../../lib/contract/rollouts.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { onAbort } from '../../../../lib/kernel/on-abort.ts';
 import { ServiceError } from '../../../services/errors.ts';
-import { type Ask, type Batch, type BatchResponse, isAsking } from './messages.ts';
+import { type Ask, type Batch, type BatchResponse, isAsking, isAvailability } from './messages.ts';
 
 /** Pause between two batches while instances wait, and while requests keep arriving. */
 const POLL_MS = 100;
@@ -152,9 +152,11 @@ export class PermitAgent {
 
   /** @returns whether the coordinator has responded */
   async #exchange(): Promise<boolean> {
-    const asks = [...this.#unsent].slice(0, BATCH_MAX);
-    for (const [id] of asks) this.#unsent.delete(id);
-    const response = await this.#ports.send({ agent: this.#ports.id, asks });
+    const batch = [...this.#unsent].slice(0, BATCH_MAX);
+    for (const [id] of batch) this.#unsent.delete(id);
+    const asks = batch.filter(([, { status }]) => !isAvailability(status));
+    const availabilities = batch.filter(([, { status }]) => isAvailability(status));
+    const response = await this.#ports.send({ agent: this.#ports.id, asks, availabilities });
     // A lost response may have had verdicts for any request.
     if (response?.epoch !== this.#epoch) {
       for (const [id, pending] of this.#pending) {
@@ -164,6 +166,8 @@ export class PermitAgent {
     }
     if (response === null) return false;
     this.#epoch = response.epoch;
+    // A coordinator up to 0.4.0 has no verdicts for these.
+    for (const [id] of availabilities) this.#pending.get(id)?.settle('none');
     for (const [id, state] of response.verdicts) {
       const pending = this.#pending.get(id);
       if (pending === undefined) continue;

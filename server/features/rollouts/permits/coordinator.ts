@@ -77,9 +77,9 @@ export class Coordinator {
   }
 
   /** Takes the requests of a node. A failure is `waiting` until its holds are stored, and has to be sent again. */
-  exchange({ agent, asks }: Batch, nowMs: number): readonly Verdict[] {
+  exchange({ agent, asks, availabilities = [] }: Batch, nowMs: number): readonly Verdict[] {
     this.#advance(nowMs);
-    const states = asks.map(([id, ask]): Verdict => [id, this.#receive(ask, [agent, id])]);
+    const states = [...availabilities, ...asks].map(([id, ask]): Verdict => [id, this.#receive(ask, [agent, id])]);
     this.#admit();
     const later = this.#outboxes.get(agent)?.verdicts ?? [];
     this.#outboxes.delete(agent);

@@ -41,6 +41,8 @@ export interface Ask {
 export interface Batch {
   readonly agent: string;
   readonly asks: readonly (readonly [id: number, ask: Ask])[];
+  /** Reports of availability. In `asks`, a coordinator up to 0.4.0 would take one for the return of the instance's permit. */
+  readonly availabilities?: Batch['asks'];
 }
 
 export type Verdict = readonly [id: number, state: PermitState];
