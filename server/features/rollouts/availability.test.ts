@@ -72,3 +72,16 @@ test('a process with two streams counts once', () => {
   const fleet = fleetOf(0, { minInstances: 2 }).add('web', 1, { process: 'p' }).add('web@shop', 1, { process: 'p' });
   expect([fleet.run(100), fleet.text]).toEqual(['pause no-instances', expect.stringContaining('only 1 took part')]);
 });
+
+test('an instance that has accepted does not pause a long bake by waiting for the permit of a write', () => {
+  const fleet = fleetOf(2, { bake: '5m' });
+  fleet.run(120);
+  expect(fleet.know('web0', 'waiting', { kind: 'write' }).run(10)).toBeNull();
+});
+
+test('publication restarts no more newcomers than the limit allows beside a failing instance', () => {
+  const fleet = ill(fleetOf(3, { stages: [100], bake: '30s', maxUnavailable: 2 }), 'web2');
+  fleet.run(20);
+  fleet.add('web', 3, {}, 3);
+  expect([fleet.run(200), fleet.instances.size]).toEqual(['publish', 6]);
+});

@@ -1,7 +1,7 @@
 /** Takes a running rollout through its stages. Each service has its own stage, so one that appears late still begins with a canary. */
 import { UNNAMED_SERVICE, failureText } from '../../../lib/contract/instances.ts';
 import { SELECTED_MAX, planMs } from '../../../lib/contract/rollouts.ts';
-import { downText } from './conditions.ts';
+import { downText, isDown } from './conditions.ts';
 import { type Connected, type Decision, type Observation, type Timers, firstOf, instancesText, processCount, stop } from './observation.ts';
 import { type Target, limitOf, pick } from './pick.ts';
 import { type Service, hasServices, ofService, sum, totalOf } from './tally.ts';
@@ -161,7 +161,9 @@ function afterBake(standings: readonly Standing[], timers: Timers, seen: Observa
     (counted.length - processCount(counted));
   const nextOf = ({ service }: Standing): number => {
     // Publication would restart the newcomers of the last stage all at once.
-    const repeats = service.stage === stages.length && (service.spare.length > limitOf(service, seen) || tested < minInstances);
+    const serving = service.spare.filter((one) => !isDown(one)).length;
+    const unavailable = serving === 0 ? service.spare.length : serving + service.down.length;
+    const repeats = service.stage === stages.length && (unavailable > limitOf(service, seen) || tested < minInstances);
     const adds = (at: number): boolean =>
       (at >= service.stage || (repeats && at === stages.length - 1)) && shareOf(service, at + 1, timers, seen) > service.active.length;
     return stages.findIndex((_, at) => adds(at)) + 1 || Infinity;

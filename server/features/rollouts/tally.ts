@@ -14,7 +14,7 @@ export interface Service {
   excused: number;
   /** Connected, down, and not `active`. They count against `maxUnavailable`. */
   readonly down: Connected[];
-  /** Those of `active` that wait for a permit or are held back. */
+  /** Those of `active` that wait for a permit or are held back, and have yet to accept. */
   readonly queued: Connected[];
   /** Those that have shut down since the stage began or was resumed. */
   readonly left: InstanceRow[];
@@ -42,7 +42,7 @@ export function excusedOf(
 }
 
 export function tally(
-  { head, instances, connected }: Pick<Observation, 'head' | 'instances' | 'connected'>,
+  { head, instances, connected, reports }: Pick<Observation, 'head' | 'instances' | 'connected' | 'reports'>,
   excused: ReadonlySet<string>,
 ): readonly Service[] {
   const isSplit = hasServices(head.plan);
@@ -79,7 +79,8 @@ export function tally(
     const service = serviceOf((row ?? one).service);
     (row === undefined ? service.spare : service.taken).push(one);
     const isActive = row?.status === null && !excused.has(one.instance);
-    if (isActive ? isQueued(one) : isDown(one)) (isActive ? service.queued : service.down).push(one);
+    if (isActive && isQueued(one) && reports.get(one.instance)?.status === 'applying') service.queued.push(one);
+    if (!isActive && isDown(one)) service.down.push(one);
     if (row?.status === 'unaffected') service.unaffected += 1;
   }
   return [...services.values()];
