@@ -102,7 +102,9 @@ export class Permits {
     // A restart for one namespace counts against the limits of the others too.
     for (const { namespace } of change.to) if (!parts.has(namespace)) parts.set(namespace, { namespace });
     const values = digestOf(change);
-    if ([...parts.values()].some(({ keys }) => keys !== undefined)) this.#pending = pendingWrites(this.#pending, change);
+    // A return to what ran before a candidate must not forget the writes that it leaves out.
+    if ([...parts.values()].some(({ keys, candidate }) => (keys ?? candidate) !== undefined))
+      this.#pending = pendingWrites(this.#pending, change);
     const contained = this.#pending.filter((one) => one.digest !== values && contains(change.to, one)).map(({ digest }) => digest);
     const target = { values, namespaces: [...parts.values()].slice(0, SWITCH_NAMESPACES_MAX), contained };
     if (holding !== null || change.failing === true) return void this.#hold(target, holding?.origin ?? change.from);

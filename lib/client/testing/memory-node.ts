@@ -1,5 +1,5 @@
 /** A node with one namespace behind an in-memory `fetch`, for tests of views with fake timers. It records what a client tells it. */
-import { AVAILABILITIES } from '../../contract/restarts.ts';
+import { AVAILABILITIES, CONTAINS_HEADER } from '../../contract/restarts.ts';
 import type { PermitState } from '../../contract/restarts.ts';
 import type { ReportReaderRequest } from '../../contract/schemas/readers.ts';
 import type { PermitRequest } from '../../contract/schemas/restarts.ts';
@@ -12,7 +12,7 @@ export class MemoryNode {
   readonly watches: FetchInit['headers'][] = [];
   readonly reports: ReportReaderRequest[] = [];
   readonly availabilities: PermitRequest[] = [];
-  readonly permits: PermitRequest[] = [];
+  readonly permits: (PermitRequest & { readonly contains: string | undefined })[] = [];
   /** Whether it lacks permits and refuses the newer fields of reports, as an earlier release does. */
   isReleased = false;
   /** Response to requests for a permit. */
@@ -31,7 +31,7 @@ export class MemoryNode {
   readonly fetch: Fetch = async (url, init) => {
     const { pathname } = new URL(url);
     if (pathname.endsWith('/watch')) return this.#watch(init);
-    if (pathname.endsWith('/permits')) return this.#permit(JSON.parse(init.body ?? '') as PermitRequest, init.signal);
+    if (pathname.endsWith('/permits')) return this.#permit(JSON.parse(init.body ?? '') as PermitRequest, init);
     if (pathname.endsWith('/readers')) return this.#report(JSON.parse(init.body ?? '') as ReportReaderRequest);
     const items = [{ ...entry, key: 'a', value: this.#value, revision: this.#revision, version: `1:${this.#revision}` }];
     return this.#respond(200, { items, nextCursor: null });
@@ -98,13 +98,13 @@ export class MemoryNode {
     return this.#respond(200, { name: '' });
   }
 
-  async #permit(request: PermitRequest, signal: AbortSignal): Promise<FetchAnswer> {
+  async #permit(request: PermitRequest, { headers, signal }: FetchInit): Promise<FetchAnswer> {
     if (this.isReleased) return this.#respond(404, problem('not-found').body);
     if (AVAILABILITIES.some((one) => one === request.status)) {
       this.availabilities.push(request);
       return this.#respond(200, { state: 'none' });
     }
-    this.permits.push(request);
+    this.permits.push({ ...request, contains: headers[CONTAINS_HEADER] });
     // A real node keeps these requests open.
     if (request.status === 'waiting' || request.status === 'held') await new Promise((resolve) => void setTimeout(resolve, 1000));
     if (this.permitMs > 0) await pause(systemEnvironment, this.permitMs, signal);

@@ -47,6 +47,21 @@ describe('pacing', () => {
     expect(node.permits.at(-1)).toMatchObject({ status: 'healthy' });
   });
 
+  test.each([
+    ['held', true],
+    ['granted', false],
+  ] as const)('names an earlier write that was %s in the request for a candidate: %s', async (state, isNamed) => {
+    await open();
+    node.permit = state;
+    node.writeOther(true);
+    await pass(2000);
+    const [{ values } = {}] = node.permits.splice(0);
+    await offer('new', 2000);
+    expect(node.permits.find(({ namespaces }) => namespaces[0]?.candidate === 'new')).toMatchObject({
+      contains: isNamed ? values : undefined,
+    });
+  });
+
   test('delays a rollback until the program fails', async () => {
     const view = await open({ healthy });
     await offer('new');
