@@ -224,7 +224,7 @@ export class RawNode {
   }
 
   /** For a leader: members that it has heard since it last checked its quorum, and the position of each. Null for all other roles. */
-  get progress(): ReadonlyMap<PeerId, Pick<ProgressStatus, 'recentActive' | 'match'>> | null {
+  get progress(): ReadonlyMap<PeerId, Pick<ProgressStatus, 'recentActive' | 'match' | 'state' | 'pendingSnapshot'>> | null {
     return this.#raft.role === 'leader' ? this.#raft.tracker.progress : null;
   }
 

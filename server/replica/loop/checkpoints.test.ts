@@ -184,6 +184,21 @@ describe('the log behind a checkpoint', () => {
     }
   });
 
+  test('is bounded in bytes, but kept for a follower that has to catch up with what was written during its snapshot', async () => {
+    const log = await logTo(10);
+    const data = new Uint8Array(2 ** 20);
+    for (const entry of entriesOf(2, 11, 90)) await appendDurably(log, { group: 'default', entries: [{ ...entry, data }] });
+    const point = checkpointer(log, { limits: { ...limits, intervalMs: 0, followerEntriesMax: 1000 } });
+    const baseWith = (...followers: readonly Partial<ProgressStatus>[]): number => {
+      point.run(replicaAt(2, 90, followers), 0);
+      return log.group('default').base().index;
+    };
+    expect(baseWith({ state: 'snapshot', pendingSnapshot: 10 })).toBe(10);
+    expect(baseWith({ state: 'probe' })).toBe(10);
+    expect(baseWith({ match: 12 })).toBe(12);
+    expect(baseWith({ match: 90 }, { match: 12 })).toBe(26);
+  });
+
   test('is kept by a new leader for all, until it can know who is there', async () => {
     const log = await logTo(50);
     checkpointer(log).run(replicaAt(2, 50, [{ match: 20, recentActive: false }]), 0);

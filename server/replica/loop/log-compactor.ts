@@ -17,6 +17,12 @@ const BYTES = { perEntry: 1024, min: 64 * 1024 * 1024 };
 
 const bytesFor = (entries: number): number => Math.max(BYTES.min, entries * BYTES.perEntry);
 
+interface Follower {
+  heardMs: number;
+  /** Entries that were written while its snapshot was sent; 0 once it has caught up. */
+  backlog: number;
+}
+
 /** The part of a replica that the cutter needs. */
 export interface CompactedReplica {
   readonly group: string;
@@ -37,7 +43,7 @@ export class LogCompactor {
    * Time at which each follower was last heard from, by group, for the groups that this node leads. The core forgets active members at
    * every election timeout. A cut at that moment would keep nothing for a follower that is receiving a snapshot.
    */
-  readonly #heard = new Map<string, Map<PeerId, number>>();
+  readonly #followers = new Map<string, Map<PeerId, Follower>>();
 
   /** @param contactMs time for which a follower counts as in contact after it was heard from: several election timeouts */
   constructor(log: LogStore, limits: LogTailLimits, contactMs: number) {
@@ -48,35 +54,46 @@ export class LogCompactor {
 
   /** Forgets a closed group. */
   forget(group: string): void {
-    this.#heard.delete(group);
+    this.#followers.delete(group);
   }
 
   /** Records which followers are active. Called once per tick and group. */
   listen({ group, raft: { progress } }: CompactedReplica, nowMs: number): void {
-    if (progress === null) return void this.#heard.delete(group);
-    const known = this.#heard.get(group);
-    const heard = known ?? new Map<PeerId, number>();
-    this.#heard.set(group, heard);
-    for (const id of heard.keys()) if (!progress.has(id)) heard.delete(id);
-    // A new leader has not heard from anybody yet, so all followers count as in contact.
-    for (const [id, { recentActive }] of progress) if (recentActive || known === undefined) heard.set(id, nowMs);
+    if (progress === null) return void this.#followers.delete(group);
+    const known = this.#followers.get(group);
+    const followers = known ?? new Map<PeerId, Follower>();
+    this.#followers.set(group, followers);
+    for (const id of followers.keys()) if (!progress.has(id)) followers.delete(id);
+    for (const [id, { recentActive, state, pendingSnapshot }] of progress) {
+      const follower = followers.get(id) ?? { heardMs: -Infinity, backlog: 0 };
+      followers.set(id, follower);
+      // A new leader has not heard from anybody yet, so all followers count as in contact.
+      if (recentActive || known === undefined) follower.heardMs = nowMs;
+      if (state === 'snapshot') follower.backlog = this.#log.group(group).lastIndex() - pendingSnapshot;
+    }
   }
 
   /** @param durable applied index of the checkpoint that has just been completed */
   cut(replica: CompactedReplica, durable: number, nowMs: number, tailEntries: number = this.#limits.tailEntries): void {
     const log = this.#log.group(replica.group);
     const { followerEntriesMax } = this.#limits;
-    let keepFrom = Math.max(durable - tailEntries, log.tailStart(durable, bytesFor(tailEntries)));
+    const tail = Math.max(durable - tailEntries, log.tailStart(durable, bytesFor(tailEntries)));
+    let keepFrom = tail;
     const { progress, lastIndex } = replica.status();
     for (const [id, { state, match, pendingSnapshot }] of progress ?? []) {
-      const heardMs = this.#heard.get(replica.group)?.get(id) ?? -Infinity;
+      const follower = this.#followers.get(replica.group)?.get(id) ?? { heardMs: -Infinity, backlog: 0 };
       // The log after a snapshot in flight is kept. Otherwise the follower would need another snapshot as soon as this one arrives. The
       // receiver may be too busy to be heard from; if it no longer takes the snapshot, the sender notices.
-      if (state !== 'snapshot' && nowMs - heardMs > this.#contactMs) continue;
+      if (state !== 'snapshot' && nowMs - follower.heardMs > this.#contactMs) continue;
+      if (state !== 'snapshot' && match >= tail) {
+        follower.backlog = 0;
+        continue;
+      }
+      // Its backlog may exceed the bound in bytes, and grows while the snapshot is installed. Cutting it would cause snapshots without end.
       const needs =
         state === 'snapshot'
           ? pendingSnapshot
-          : Math.max(match, match < keepFrom ? log.tailStart(lastIndex, bytesFor(followerEntriesMax)) : 0);
+          : Math.max(match, Math.min(log.tailStart(lastIndex, bytesFor(followerEntriesMax)), lastIndex - 2 * follower.backlog));
       keepFrom = Math.min(keepFrom, Math.max(needs, lastIndex - followerEntriesMax));
     }
     // An installed snapshot may be in force while its mark in the log is not durable yet. Until then the log does not belong to this state.
