@@ -386,6 +386,8 @@ describe('ends', () => {
     { status: 302, headers: { location: '/login' } },
     { status: 200, headers: { 'content-type': 'text/html' }, body: '<html>' },
     { status: 200, headers: { 'content-type': 'text/plain' }, body: 'OK' },
+    { status: 200, body: '' },
+    { status: 307, headers: { location: '/login' } },
     { status: 502, body: 'bad gateway' },
   ] as Scripted[])("takes a proxy's response for an outage of that endpoint: %j", async (foreign) => {
     server.script(() => foreign);

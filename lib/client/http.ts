@@ -52,7 +52,7 @@ export async function attemptOnce(parts: HttpParts, attempt: Attempt): Promise<R
     const answer = await fetchFollowing(parts, attempt, limit.signal, attempt.lasting === true ? { lasting: true } : {});
     const body = await answer.text();
     observe(parts, answer);
-    if (answer.status < 300 && (isPage(answer) || (attempt.isJson === true && /^\s*[^\s[{]/.test(body))))
+    if (answer.status < 300 && (isPage(answer) || (attempt.isJson === true && lacksJson(answer, body))))
       throw foreignResponse(answer.status, detailsOf(parts, answer, attempt));
     if ((answer.status >= 200 && answer.status < 300) || answer.status === 304)
       return { body, meta: metaOfAnswer(answer, attempt.endpoint, attempt.number) };
@@ -107,6 +107,11 @@ export async function openStream(parts: HttpParts, attempt: Attempt): Promise<Op
   }
 }
 
+/** Only a 200 always has a body. Some proxies send an empty one for a host that they do not know. */
+function lacksJson({ status }: FetchAnswer, body: string): boolean {
+  return body === '' ? status === 200 : !/^\s*[[{]/.test(body);
+}
+
 /** The API sends no HTML. */
 function isPage({ headers }: FetchAnswer): boolean {
   return headers.get('content-type')?.startsWith('text/html') === true;
@@ -142,6 +147,7 @@ async function fetchFollowing(
     if (location === null || redirects === redirectsMax)
       throw new ConfmanError('invalid-answer', location === null ? 'a redirect without an address' : 'too many redirects', {
         status: answer.status,
+        retryable: true,
         endpoint: attempt.endpoint,
       });
     const target = new URL(location, url);
