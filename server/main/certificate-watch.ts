@@ -29,7 +29,7 @@ export class CertificateWatch {
 
   reasons(nowMs = Date.now()): readonly Reason[] {
     return [...this.#validities].flatMap(([setting, { fromMs, toMs }]): Reason | [] => {
-      if (toMs - nowMs > Math.min(WARNING_MS, (toMs - fromMs) * WARNING_SHARE)) return [];
+      if (Number.isNaN(toMs - fromMs) || toMs - nowMs > Math.min(WARNING_MS, (toMs - fromMs) * WARNING_SHARE)) return [];
       const hasExpired = nowMs > toMs;
       return {
         code: hasExpired ? 'certificate-expired' : 'certificate-expiring',

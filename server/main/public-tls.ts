@@ -16,6 +16,7 @@ export function readPublicTls({ certFile, keyFile }: NonNullable<NodeSettings['t
 }
 
 function validityFault({ validFrom, validTo }: X509Certificate, nowMs: number): string | null {
+  if (Number.isNaN(Date.parse(validFrom) + Date.parse(validTo))) return 'the certificate has a malformed date';
   if (nowMs < Date.parse(validFrom)) return `the certificate is valid only from ${new Date(validFrom).toISOString()}`;
   return nowMs > Date.parse(validTo) ? `the certificate has expired on ${new Date(validTo).toISOString()}` : null;
 }
@@ -33,6 +34,8 @@ export function replacementFault(current: PublicTls, next: PublicTls, advertiseU
   const covers = (one: X509Certificate): boolean => (isIP(host) === 0 ? one.checkHost(host) : one.checkIP(host)) !== undefined;
   return (
     validityFault(after, nowMs) ??
-    (covers(before) && !covers(after) ? `the certificate does not cover ${host}, the host of advertise-url` : null)
+    (validityFault(before, nowMs) === null && covers(before) && !covers(after)
+      ? `the certificate does not cover ${host}, the host of advertise-url`
+      : null)
   );
 }
