@@ -32,6 +32,7 @@ test('an HTTP probe follows redirects on its host, and warns once about any othe
   const probe = (path: string): Action => httpProbe(`http://127.0.0.1:$PORT${path}`, (text) => warnings.push(text));
   expect([await call(probe('/?to=/200')), (await call(probe('/?to=/503')))?.failure.status]).toEqual([null, 503]);
   expect((await call(probe('/loop')))?.text).toBe('the HTTP probe failed: more than 10 redirects');
+  expect((await call(probe('/?to=http://%25zz@127.0.0.1:$PORT/200')))?.text).toContain('the HTTP probe failed');
   const away = probe('/?to=http://login.invalid/');
   expect([await call(away), await call(away), warnings]).toEqual([null, null, [expect.stringContaining('another host')]]);
 });

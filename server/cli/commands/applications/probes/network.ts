@@ -103,7 +103,11 @@ function httpAction(
           status >= 300 && status < 400 && location !== undefined && URL.canParse(location, target.href) ? new URL(location, target) : null;
         if (next !== null && follows?.(target, next) === true) {
           response.on('error', () => undefined).resume();
-          return requests.length > redirectsMax ? settle(new Error(`more than ${redirectsMax} redirects`)) : send(next);
+          try {
+            return requests.length > redirectsMax ? settle(new Error(`more than ${redirectsMax} redirects`)) : send(next);
+          } catch {
+            return settle(new Error('a redirect to a malformed URL'));
+          }
         }
         const outcome = status >= 200 && status < statusEnd ? null : status < 100 ? {} : { status };
         // The body is read, because servers log an error for a response that they could not send.
