@@ -19,6 +19,10 @@ export class HealthMonitor<Cause> {
     this.#options = options;
   }
 
+  get isRunning(): boolean {
+    return this.#running !== null;
+  }
+
   /** Checks at once and from then on. Earlier results no longer count. @param startupMs see `beginHealth` */
   start(startupMs: number): void {
     this.resume(beginHealth(this.#options.environment.now(), startupMs));

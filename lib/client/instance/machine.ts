@@ -103,7 +103,8 @@ function assertInvariants<W extends Wanted>(
     assert(holds, () => `instance: invariant ${number} is broken by ${event}, with the effects ${effects.map(({ type }) => type).join()}`);
   const getsNoOthers = before.current.files === '' || ['gone', 'outdated', 'overwritten'].includes(event);
   const hasPermit = before.permit !== null && (before.permit.state !== 'asked' || event === 'permitted');
-  const isHeld = before.isHeld && before.current.candidate === undefined && event !== 'delayed' && event !== 'ended';
+  const isHeld =
+    before.isHeld && before.current.candidate === undefined && after.origin?.isReturning !== true && !['delayed', 'ended'].includes(event);
   const maySwitch = unpaced === true || getsNoOthers || hasPermit || (after.outage?.failure !== undefined && !isHeld);
   effects.forEach((effect) => {
     const { type } = effect;
@@ -237,7 +238,7 @@ function adopt<W extends Wanted>(state: Supervisor<W>, options: SupervisorOption
     current: target,
     settling: null,
     permit: isWithdrawn ? null : permit,
-    isHeld: false,
+    isHeld: state.isHeld && target === state.origin?.ran,
     isAccepted: state.isAccepted && current === target,
     isEnvironmentOnTrial: state.isEnvironmentOnTrial && target.candidate !== undefined,
     origin: originAfter(state, target, options),
@@ -296,7 +297,7 @@ function load<W extends Wanted>(state: Supervisor<W>, wanted: W, starts: boolean
     evidence: keepsChecks ? kept : noEvidence(nowMs, !starts),
     isAccepted: false,
     isBlamed: false,
-    isHeld: state.isHeld && wanted === current,
+    isHeld: state.isHeld && (wanted === current || wanted === state.origin?.ran),
     origin: originAfter(state, wanted, options),
     settling: null,
     killAtMs: null,

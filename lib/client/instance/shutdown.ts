@@ -22,7 +22,7 @@ export function onToldToEnd<W extends Wanted>(
   if (certain !== null) return andThen(failure === undefined ? [state, []] : revoke(state, nowMs), (next) => blame(next, certain));
   const isOnTrial = current.candidate !== undefined || isNew(state) || permit?.state === 'used';
   if (before.leaving || phase !== 'running' || !isOnTrial || evidence.uptimeAtMs === null || !options.checked)
-    return leave(state, evidence.failed, nowMs, options);
+    return leave(state, evidence.failed ?? (options.blamesAfterTrial === true ? evidence.failing : null), nowMs, options);
   return evidence.failing === null ? [state, [{ type: 'last-check' }]] : leave(state, evidence.failing, nowMs, options);
 }
 

@@ -23,6 +23,8 @@ export interface SupervisorOptions extends DebounceOptions, EvidenceOptions {
   readonly keepsChecks?: boolean;
   /** Whether a fallback lasts even if the last known good values fail too. Otherwise the published ones are retried after that. */
   readonly keepsFallback?: boolean;
+  /** Whether a failed check before a shutdown counts even if the values are no longer on trial. */
+  readonly blamesAfterTrial?: boolean;
   /** Time after an acceptance in which a failed check takes it back. `minUptimeMs` delays the acceptance instead. */
   readonly probationMs?: number;
 }
@@ -79,7 +81,7 @@ export interface Supervisor<W extends Wanted> {
   readonly knownBad: { readonly wanted: Wanted; readonly failure: Failure; readonly isInDoubt: boolean } | null;
   /**
    * What the program ran before a candidate, if it has thereby skipped published values. Those may be held back, so a rejection returns it
-   * here, and it then asks for their permit.
+   * here, and it then asks for their permit. A fallback while newer values are held takes the same way.
    */
   readonly origin: { readonly ran: W; readonly isReturning: boolean } | null;
   /** Why the program does not serve. Only evidence changes this, so `failing` lasts through a switch until the new values work. */

@@ -59,7 +59,7 @@ export function isFailing<W extends Wanted>({ evidence, outage }: Supervisor<W>)
 
 /** Whether a switch needs a permit. A failing program obeys only a hold, or one outage of a dependency would end that for a whole service. */
 export function mustWait<W extends Wanted>(state: Supervisor<W>): boolean {
-  return !isFailing(state) || (state.isHeld && state.current.candidate === undefined);
+  return !isFailing(state) || (state.isHeld && state.current.candidate === undefined && state.origin?.isReturning !== true);
 }
 
 /** Whether the program has been failing since before its candidate. That may be the fix, but is not the cause. */

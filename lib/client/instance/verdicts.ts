@@ -116,8 +116,9 @@ export function confirm<W extends Wanted>(state: Supervisor<W>, nowMs: number, o
 /** @param values the current ones, in the form in which they are saved */
 function accept<W extends Wanted>(state: Supervisor<W>, values: W, nowMs: number, options: SupervisorOptions): Step<W> {
   const { current, lastKnownGood, knownBad } = state;
-  const accepted = { ...state, isAccepted: true, hasWorked: true };
-  const proven = !state.hasWorked && current.candidate === undefined ? [{ type: 'proven', wanted: current } as const] : [];
+  const accepted = { ...state, isAccepted: true, hasWorked: state.hasWorked || state.outage === null };
+  const proven =
+    accepted.hasWorked && !state.hasWorked && current.candidate === undefined ? [{ type: 'proven', wanted: current } as const] : [];
   const effects = [{ type: 'accept', wanted: values, fallback: fallbackCause(state) } as const, ...proven];
   if (current.candidate !== undefined) return [accepted, effects];
   const settled = { ...accepted, origin: null };
@@ -162,5 +163,6 @@ export function fail<W extends Wanted>(before: Supervisor<W>, failure: Failure, 
   const effects = [{ type: 'failed', values: current, failure, isNew: areNew, fallsBack }] as const;
   const failed = { ...state, isBlamed: true, permit: null, settling: null };
   if (!fallsBack) return [failed, effects];
-  return [{ ...failed, knownBad: { wanted: running(state), failure, isInDoubt: false }, isEnvironmentOnTrial: true }, effects];
+  const origin = state.isHeld && lastKnownGood !== null ? { ran: lastKnownGood, isReturning: true } : null;
+  return [{ ...failed, origin, knownBad: { wanted: running(state), failure, isInDoubt: false }, isEnvironmentOnTrial: true }, effects];
 }

@@ -113,7 +113,11 @@ export class ViewDriver {
     if (rollout !== undefined && !this.#isCurrent(snapshot)) return;
     if (apply === undefined) this.#want(fallback?.published ?? snapshot);
     const isCurrent = apply === undefined || this.#isCurrent(snapshot);
-    if (healthy !== undefined && isCurrent) this.#runner.dispatch({ type: 'loaded' });
+    if (healthy !== undefined && isCurrent) {
+      // The machine knows this state already, but `offer` has stopped its checks.
+      if (!this.#monitor.isRunning && this.#runner.state.evidence.uptimeAtMs !== null) this.#startChecks(null);
+      this.#runner.dispatch({ type: 'loaded' });
+    }
     if (healthy === undefined && (isCurrent || fallback === undefined))
       this.#runner.dispatch({ type: 'worked', values: this.#parts.shown.valuesOf(snapshot), isCurrent });
     this.#parts.layers.report({ version: token ?? '0:0', ...(fallback && { fallback: fallback.failure }), ...usage }, snapshot);
@@ -174,7 +178,7 @@ export class ViewDriver {
   #perform(effect: ProgramEffect<Values>): void {
     const { source, layers, shown, closed, onFallback } = this.#parts;
     const { leaving, lastKnownGood, current } = this.#runner.state;
-    if (effect.type === 'check' && !closed.aborted) this.#startChecks(effect.resumes);
+    if (effect.type === 'check') this.#startChecks(effect.resumes);
     if (effect.type === 'last-check') void this.#checkLast(current.candidate !== undefined && !closed.aborted);
     if (effect.type === 'leave') this.#leave();
     if (effect.type === 'failed' && effect.fallsBack && shown.fallBack(effect.values, lastKnownGood, effect.failure))
@@ -182,7 +186,7 @@ export class ViewDriver {
     const [snapshot] = 'wanted' in effect ? effect.wanted.snapshots : [];
     if (snapshot === undefined) return;
     const id = snapshot.rollout?.id ?? '';
-    if (effect.type === 'reload') this.#reload(snapshot, effect.fallback !== null, effect.keepsChecks);
+    if (effect.type === 'reload') this.#reload(effect.fallback === null ? snapshot : shown.standInFor(snapshot), effect.keepsChecks);
     if (effect.type === 'accept' && effect.fallback === null) this.#works(snapshot);
     if (effect.type === 'revoke') source.save({ ...snapshot, fromCache: false });
     if (effect.type === 'abandon') layers.decline(id, 'left', effect.failure);
@@ -190,12 +194,13 @@ export class ViewDriver {
       layers.decline(id, effect.failure.source === 'apply' && !leaving ? 'invalid' : 'unhealthy', effect.failure);
   }
 
-  #reload(snapshot: Snapshot, isFallback: boolean, keepsChecks: boolean): void {
+  #reload(snapshot: Snapshot, keepsChecks: boolean): void {
     if (!keepsChecks) this.#monitor.stop();
-    void this.#apply((isFallback ? this.#parts.shown.standIn : null) ?? snapshot);
+    void this.#apply(snapshot);
   }
 
   #startChecks(resumes: Health<Failure> | null): void {
+    if (this.#parts.closed.aborted) return;
     if (resumes === null) this.#monitor.start(this.#machine.startupMs);
     else this.#monitor.resume(resumes);
   }

@@ -77,6 +77,7 @@ export function machineOptions(options: SubscribeOptions): SupervisorOptions {
     awaitsLoads: apply !== undefined,
     keepsChecks: true,
     keepsFallback: true,
+    blamesAfterTrial: true,
     probationMs: startupMs,
   };
 }

@@ -135,6 +135,14 @@ describe('pacing', () => {
     expect([applied, node.permits]).toEqual([['good', 'new'], []]);
   });
 
+  test('reports no proof of values that the program accepts while its own check fails', async () => {
+    const view = await open({ checked: true, autoAccept: false, paced: true });
+    view.setFailing({ source: 'tcp-probe' });
+    view.accept(view.snapshot());
+    await pass();
+    expect(node.availabilities.map(({ status }) => status)).toEqual(['failing']);
+  });
+
   test('leaves no timer behind', async () => {
     const view = await open({ healthy });
     await offer('stuck');

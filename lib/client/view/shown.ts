@@ -33,12 +33,12 @@ export class Shown {
     this.#layers = layers;
   }
 
-  /** The last known good state of the latest fallback, marked as such. */
-  get standIn(): Snapshot | null {
-    return this.#standIn;
+  /** Returns a last known good state marked as a fallback, if readers have seen it as one. */
+  standInFor(good: Snapshot): Snapshot {
+    return this.#standIn?.entries === good.entries ? this.#standIn : good;
   }
 
-  /** `standIn` while readers see it; otherwise null. */
+  /** The last known good state while readers see it in place of the published one; otherwise null. */
   get fallback(): Snapshot | null {
     return this.#failed !== null && this.#layers.id === null ? this.#standIn : null;
   }

@@ -198,6 +198,18 @@ describe('last known good', () => {
     expect([saved(), view.get('a'), view.fallback]).toEqual(['good', 'good', { source: 'health-function' }]);
   });
 
+  test('is still checked in a view without apply when the same state is accepted again', async () => {
+    const check = vi.fn<() => boolean>(() => true);
+    const view = await client.subscribe('app', { healthy: check, autoAccept: false });
+    const first = view.snapshot();
+    view.accept(first);
+    await write('new');
+    view.accept(first);
+    check.mockClear();
+    await pass(10_000);
+    expect(check).toHaveBeenCalledTimes(2);
+  });
+
   test('is taken back by a failure soon after a switch, but not by a later one', async () => {
     let passes = true;
     const view = await open({ healthy: () => passes, fallback: true });

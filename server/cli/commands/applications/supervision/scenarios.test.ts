@@ -194,6 +194,22 @@ const SCENARIOS: readonly (readonly [string, string, string, string?])[] = [
   ],
   ['a fallback follows a failed apply', 'fallback, paced bad, 10', 'good bad good | good | - | failed | ready'],
   ['a fallback follows a failed check', 'fallback, paced sick, 80', 'good sick good | good | - | failed | ready'],
+  [
+    'a fallback is possible while newer values are held',
+    'fallback, write new, 0.3, permit held, paced sick, 0.3, ill, 20, well, 20',
+    'good new good | good | - | held | ready',
+  ],
+  [
+    'such a fallback does not end the hold if it fails too',
+    'fallback, write new, 0.3, permit held, paced sick, 0.3, ill, 200',
+    'good new good | good | - | held | failing',
+  ],
+  [
+    'only a view reports a failed check at a shutdown after the trial',
+    'paced new, 60, ill, 5, leave, 1',
+    'good new | new | - | failed | stopped',
+    'good new | new | - | healthy | stopped',
+  ],
   ['a fix ends a fallback', 'fallback, write bad, 10, write new, 10', 'good bad good new | new | - | - | ready'],
   [
     'a rejection returns to the fallback',
