@@ -84,3 +84,12 @@ test.each(['v', 'w'])('a further write to %s does not prolong the wait for an ap
   served.show([state({ v: '2', w: '1', [key]: '3' })]);
   expect(await missedAfter(1)).toEqual([]);
 });
+
+test('a paced write beneath a candidate is waited for, and then written off', async () => {
+  const first = { ...state({ v: 'good', w: '1' }), pacedChanges: 0 };
+  const candidate = state({ v: 'better', w: '1' }, first);
+  served.show([candidate]);
+  served.delivery.gotPrefix(candidate, '');
+  served.show([state({ v: 'better', w: '2' }, { ...state({ v: 'good', w: '2' }), pacedChanges: 1 })]);
+  expect([await missedAfter(FETCH_MS - 1), await missedAfter(1)]).toEqual([undefined, []]);
+});

@@ -1,4 +1,5 @@
 /** Tracks which changed values the application has yet to fetch. Until it has, a health check says nothing about them. */
+import { pacedParts } from '../../../../../lib/client/switch.ts';
 import { type Snapshot, differences } from '../../../../../lib/client/view/state.ts';
 import { REPORT_MS } from '../../../../../lib/contract/rollouts.ts';
 import { Alarm } from '../../../../services/streams/stream-event.ts';
@@ -17,6 +18,8 @@ interface Owed {
   /** What the application has instead. */
   readonly had: string | undefined;
   readonly sinceMs: number;
+  /** Whether a restart permit waits for it beneath a candidate. */
+  readonly isPaced: boolean;
 }
 
 class Reading {
@@ -28,6 +31,14 @@ class Reading {
   uses(key: string): boolean {
     return this.keys.has(key) || [...this.prefixes].some((prefix) => key.startsWith(prefix));
   }
+}
+
+interface AwaitedValue {
+  readonly reading: Reading;
+  readonly key: string;
+  readonly isOfCandidate: boolean;
+  readonly sinceMs: number;
+  readonly dueMs: number;
 }
 
 function isCandidate({ entries, rollout }: Snapshot, key: string): boolean {
@@ -60,6 +71,7 @@ export class Delivery {
   #owe(before: Snapshot, after: Snapshot): void {
     if (before === after) return;
     const reading = this.#of(after);
+    const isPaced = after.rollout !== undefined && pacedParts({ from: [before], to: [after] }).some(({ keys }) => keys !== undefined);
     for (const { key, entry, previous } of differences(before.entries, after.entries)) {
       const earlier = reading.owed.get(key);
       const { had } = earlier ?? { had: previous?.value };
@@ -67,7 +79,8 @@ export class Delivery {
       if (value === previous?.value) continue;
       const isOnTrial = isCandidate(after, key);
       const sinceMs = (isOnTrial ? undefined : earlier?.sinceMs) ?? performance.now();
-      if (value !== had && this.#includes(key) && (isOnTrial || reading.uses(key))) reading.owed.set(key, { value, had, sinceMs });
+      if (value !== had && this.#includes(key) && (isOnTrial || reading.uses(key)))
+        reading.owed.set(key, { value, had, sinceMs, isPaced: isPaced || earlier?.isPaced === true });
       else reading.owed.delete(key);
     }
   }
@@ -103,11 +116,11 @@ export class Delivery {
   }
 
   /**
-   * Waits until nothing is owed, or the time for one value is up. Published values are then written off. While a candidate is served, they
-   * are not waited for, because no health check runs meanwhile and the candidate may have killed the application.
+   * Waits until nothing is owed, or the time for one value is up. Published values are then written off. While a candidate is served, only
+   * paced ones are waited for, because no health check runs meanwhile and the candidate may have killed the application.
    *
    * @param isInFile whether a key reaches the application through a template
-   * @param onLate gets the keys of candidates, once, if the application does not fetch them promptly
+   * @param onLate gets the keys, once, if the application does not fetch them promptly while a candidate is served
    * @returns the keys of candidates that were not fetched in time
    */
   async missed(
@@ -118,30 +131,35 @@ export class Delivery {
     const alarm = (this.#alarm = new Alarm());
     for (let isLate = false; !superseded.aborted;) {
       const isOnTrial = hasCandidate(this.#snapshots);
-      const keys: string[] = [];
-      let firstMs = Infinity;
-      for (const snapshot of this.#snapshots) {
-        const reading = this.#of(snapshot);
-        for (const [key, { sinceMs }] of reading.owed) {
-          if (isInFile(key) && !reading.uses(key)) reading.owed.delete(key);
-          else if (!isOnTrial || isCandidate(snapshot, key)) {
-            keys.push(key);
-            firstMs = Math.min(firstMs, sinceMs);
-          }
-        }
-      }
-      if (keys.length === 0) break;
-      const waitedMs = performance.now() - firstMs;
+      const awaited = this.#awaited(isInFile, isOnTrial);
+      if (awaited.length === 0) break;
+      const nowMs = performance.now();
+      const waitedMs = nowMs - awaited.reduce((first, { sinceMs }) => Math.min(first, sinceMs), Infinity);
       if (isOnTrial && !isLate && waitedMs >= LATE_MS) {
         isLate = true;
-        onLate?.(keys);
+        onLate?.(awaited.map(({ key }) => key));
       }
-      const restMs = this.#limitMs(isOnTrial) - waitedMs;
+      const first = awaited.reduce((a, b) => (b.dueMs < a.dueMs ? b : a));
+      const restMs = first.dueMs - nowMs;
       if (restMs > 0) await alarm.sleep(Math.ceil(Math.min(restMs, waitedMs < LATE_MS ? LATE_MS - waitedMs : PUBLISHED_MS)), superseded);
-      else if (isOnTrial) return keys;
-      else for (const { owed } of this.#readings.values()) owed.clear();
+      else if (first.isOfCandidate) return awaited.flatMap(({ key, isOfCandidate }) => (isOfCandidate ? key : []));
+      else for (const { key, isOfCandidate, reading } of awaited) if (!isOfCandidate) reading.owed.delete(key);
     }
     return [];
+  }
+
+  #awaited(isInFile: (key: string) => boolean, isOnTrial: boolean): readonly AwaitedValue[] {
+    const awaited: AwaitedValue[] = [];
+    for (const snapshot of this.#snapshots) {
+      const reading = this.#of(snapshot);
+      for (const [key, { sinceMs, isPaced }] of reading.owed) {
+        const isOfCandidate = isCandidate(snapshot, key);
+        if (isInFile(key) && !reading.uses(key)) reading.owed.delete(key);
+        else if (!isOnTrial || isOfCandidate || isPaced)
+          awaited.push({ reading, key, isOfCandidate, sinceMs, dueMs: sinceMs + this.#limitMs(isOfCandidate) });
+      }
+    }
+    return awaited;
   }
 
   /** By default, only the timeout of its rollout limits the wait for a candidate. */
