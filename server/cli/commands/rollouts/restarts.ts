@@ -8,7 +8,7 @@ import {
   unavailableText,
 } from '../../../../lib/changes/restart-text.ts';
 import { countOf } from '../../../../lib/kernel/count-of.ts';
-import { isConfmanError } from '../../../../lib/client/errors.ts';
+import { isConfmanError, isNotFound } from '../../../../lib/client/errors.ts';
 import { failureText } from '../../../../lib/contract/instances.ts';
 import { CONDITIONS } from '../../../../lib/contract/restarts.ts';
 import type { ReaderRow } from '../../../../lib/contract/schemas/readers.ts';
@@ -35,7 +35,7 @@ export async function restartsOf({ client, read }: Connection, namespace?: strin
     return (await client.restarts.status({ ...read, namespace, session: false, timeoutMs: STATUS_MS })).data;
   } catch (error) {
     if (!isConfmanError(error) || error.code === 'aborted') throw error;
-    return error.status === 404 ? undefined : null;
+    return isNotFound(error) ? undefined : null;
   }
 }
 
