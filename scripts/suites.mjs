@@ -83,7 +83,7 @@ export const LISTED = {
       'server/cli/real-api.test.ts',
     ],
   },
-  sim: { suite: 'quick', files: ['server/sim/seeds-1.sim.test.ts'] },
+  sim: { suite: 'quick', files: ['server/sim/seeds-1.sim.test.ts', 'server/sim/rollouts/quick.sim.test.ts'] },
   api: { suite: 'quick', files: [API] },
   faults: { suite: 'quick', files: onProcesses.filter((file) => file !== API) },
   packages: { suite: 'quick', files: ['e2e/packages/manual.test.ts'] },

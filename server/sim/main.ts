@@ -4,6 +4,7 @@ import { FAULT_KINDS, type FaultKind, type ProfileOverrides } from './profile.ts
 import { replay, runMany } from './runs.ts';
 import type { LogWorld } from './external-log/log-simulation.ts';
 import { describeLogTally, replayLog, replayLogCommand, runLogSeeds } from './external-log/runs.ts';
+import { loadFleet } from './rollouts/bundle.ts';
 
 const USAGE = `npm run sim -- --seed N [--lines 200]        one seed, with the last lines of its trace
 npm run sim -- --seeds N [--from 1]          many seeds; stops at the first alarm, replays and shortens it
@@ -13,6 +14,7 @@ npm run sim -- --seeds N [--from 1]          many seeds; stops at the first alar
   --external-log honest|losses|wrong-states  clusters whose log is kept by a store that lies; it may lose entries, or nodes may apply them wrongly
   --members                                  disks are lost and replaced, members removed and added again
   --read-replicas                            the same, and two of five nodes are demoted and promoted
+  --rollouts                                 a fleet of instances with rollouts, permits and holds; --without names steps and services
   --without pause,split                      leaves kinds of faults out (${FAULT_KINDS.join(', ')})`;
 
 function isFault(word: string): word is FaultKind {
@@ -38,6 +40,15 @@ async function sharedLog(world: LogWorld, { seed, seeds = '100', from = '1', lin
   return 1;
 }
 
+async function fleet({ seed, seeds = '100', from = '1', lines = '200' }: LogValues, without: readonly string[]): Promise<number> {
+  const runs = await loadFleet();
+  if (seed !== undefined) return (await runs.replay(Number(seed), without, Number(lines), console.log)).alarm === null ? 0 : 1;
+  const [first] = (await runs.runSeeds(Number(from), Number(seeds), console.log)).failed;
+  if (first === undefined) return 0;
+  await runs.explain(first, Number(lines), console.log);
+  return 1;
+}
+
 async function main(): Promise<number> {
   const { values } = parseArgs({
     options: {
@@ -48,6 +59,7 @@ async function main(): Promise<number> {
       state: { type: 'string' },
       groups: { type: 'string' },
       moves: { type: 'boolean' },
+      rollouts: { type: 'boolean' },
       members: { type: 'boolean' },
       'read-replicas': { type: 'boolean' },
       'external-log': { type: 'string' },
@@ -60,6 +72,7 @@ async function main(): Promise<number> {
   const asked = values['external-log'] ?? values['shared-log'];
   const world = LOG_WORLDS.find((each) => each === asked);
   const without = (values.without ?? '').split(',').filter((word) => word !== '');
+  if (values.rollouts === true && values.help !== true) return fleet(values, without);
   const kind = values.state;
   const known = kind === undefined || kind === 'sqlite' || kind === 'reference';
   if (values.help === true || !without.every(isFault) || !known || (asked !== undefined && world === undefined)) {

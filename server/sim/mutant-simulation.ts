@@ -7,7 +7,7 @@ import { loadAnew, ROOT } from './bundled.ts';
 import type { Mutant } from './mutants.ts';
 
 /** One change to the text of one file. */
-type Change = Pick<Mutant, 'name' | 'file' | 'find' | 'put'>;
+export type Change = Pick<Mutant, 'name' | 'file' | 'find' | 'put'>;
 
 /** The text of a file with the mistake in it. @throws InvariantError unless the place is found exactly once */
 export function mutate(mutant: Change, text: string): string {
@@ -35,9 +35,9 @@ function changing(mutant: Change, changed: string[]): Plugin {
  * @param entry the module of the simulation, from the root of the checkout
  * @typeParam T what it exports
  */
-export async function loadMutant<T>(entry: string, mutant: Change): Promise<T> {
+export async function loadMutant<T>(entry: string, mutant: Change, plugins: readonly Plugin[] = []): Promise<T> {
   const changed: string[] = [];
-  const loaded = await loadAnew<T>(entry, [changing(mutant, changed)]);
+  const loaded = await loadAnew<T>(entry, [changing(mutant, changed), ...plugins]);
   assert(changed.length === 1, () => `${mutant.file} is no part of the simulation`);
   return loaded;
 }

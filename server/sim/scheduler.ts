@@ -6,6 +6,7 @@
  * `process.nextTick`, which itself was asked for by a microtask. So nothing depends on how long a chain of promises is, and
  * nothing real (timers, input) can come between.
  */
+import { nextTick } from 'node:process';
 import { setImmediate } from 'node:timers';
 import type { Random } from './random.ts';
 
@@ -109,9 +110,9 @@ export class Scheduler {
           return;
         }
         const breathe = this.#events % BREATHE_EVENTS === 0;
-        queueMicrotask(() => (breathe ? setImmediate(step) : process.nextTick(step)));
+        queueMicrotask(() => (breathe ? setImmediate(step) : nextTick(step)));
       };
-      process.nextTick(step);
+      nextTick(step);
     });
   }
 

@@ -1,95 +1,165 @@
-/** One process of a service, as the cluster experiences it: what it does with a candidate, and what it reports. */
-import type { Failure } from '../../../lib/contract/instances.ts';
-import { type FinalStatus, HEALTH_FAILURES_MAX, type LiveStatus, REPORT_MS } from '../../../lib/contract/rollouts.ts';
-import type { Connected } from '../../features/rollouts/observation.ts';
+/** The true state of a simulated program, of which Confman knows only what its checks show. */
+import { REPORT_MS } from '../../../lib/contract/rollouts.ts';
+import { type Harm, type Service, describe } from './scenario.ts';
+import { kernel } from './system/kernel.ts';
+import type { CheckResult } from './system/modules.ts';
 
-export interface ServiceProfile {
+export type Values = Readonly<Record<string, string>>;
+
+/** A place in a Deployment. It keeps its name, disk and illness when its processes restart. */
+export interface Pod {
+  readonly service: Service;
+  readonly number: number;
   readonly name: string;
-  readonly size: number;
-  /** When its instances connect first. */
-  readonly fromMs: number;
-  /** A client that declares nothing, and reports a failing check only by skipping its reports. */
-  readonly isReleased: boolean;
-  readonly effect: 'none' | 'works' | 'exits' | 'fails-check';
-  readonly startMs: number;
-  /** Time from the selection to the failure. It may be shorter than the start. */
-  readonly failsAfterMs: number;
-  /** How a liveness probe ends a process whose check fails, and how long after the failure. */
-  readonly probe: { readonly signal: 'SIGTERM' | 'SIGKILL'; readonly afterMs: number } | null;
+  readonly disk: Map<string, string>;
+  /** While it is ill, its program runs and returns errors. */
+  isIll: boolean;
+  /** When something last went wrong that Confman cannot tell from a bad value: an illness began, a value did harm, or it was killed. */
+  troubleMs: number;
+  /** When it was last shut down in good order. */
+  leftMs: number;
 }
 
-export interface Said {
-  readonly status: LiveStatus | FinalStatus;
-  readonly failure?: Failure | undefined;
+export interface ProgramListener {
+  readonly harmOf: (pod: Pod, values: Values) => Harm | null;
+  /** Called before new values take a program out of service. */
+  readonly onInterrupt: (program: Program) => void;
+  /** Called before a program that has had values takes others. */
+  readonly onValues: (program: Program, values: Values) => void;
 }
 
-const CHECK: Failure = { source: 'http-probe', status: 500 };
+/** Longest time from Confman's decision until a program acts on it. */
+export const reactionMs = ({ pollMs, reloadMs }: Service): number => pollMs + reloadMs;
 
 export class Program {
-  readonly profile: ServiceProfile;
-  readonly identity: Connected;
-  /** When it got the candidate. */
-  sinceMs: number | null = null;
-  hasAccepted = false;
-  /** Until then it has no connection. */
-  awayMs = 0;
-  isAlive = true;
-  /** Whether it has shut down before the candidate did any harm. */
-  leftHealthy = false;
-  #isDone = false;
-  #failures = 0;
+  readonly pod: Pod;
+  values: Values | null = null;
+  /** Whether it is being shut down, or has been. */
+  isLeaving = false;
+  /** Since when its checks have passed; infinite if the latest has not. Without a check, since when it has served. */
+  passingMs = Infinity;
+  startedMs = 0;
+  /** When it last stopped serving; null while it serves. */
+  downMs: number | null = kernel().nowMs;
+  /** When it last began to serve. */
+  upMs = 0;
+  /** When a check first showed that it is down; infinite if none has. */
+  seenDownMs = Infinity;
+  /** Whether new values took it out of service, and it has not served since. */
+  isInterrupted = false;
+  /** Whether its present values have made it fail. */
+  isHarmed = false;
+  /** Whether a check or an exit has ever shown that. */
+  hasShownHarm = false;
+  /** Whether it was known to serve when it was last given values. */
+  wasServing = false;
+  readonly #listener: ProgramListener;
+  #state: 'stopped' | 'starting' | 'running' | 'errors' | 'hang' = 'stopped';
+  #failedWith: Harm | null = null;
+  #cancel: () => void = () => undefined;
+  #onCrash: () => void = () => undefined;
 
-  constructor(profile: ServiceProfile, name: string, instance: string) {
-    const { name: service, isReleased } = profile;
-    this.profile = profile;
-    this.identity = { instance, name, caller: service, callerId: service, service, checked: isReleased ? undefined : true };
+  constructor(pod: Pod, listener: ProgramListener) {
+    this.pod = pod;
+    this.#listener = listener;
   }
 
-  get isSwitching(): boolean {
-    return this.sinceMs !== null && this.isAlive && !this.#isDone && !this.hasAccepted;
+  get isServing(): boolean {
+    return this.#state === 'running' && !this.pod.isIll;
   }
 
-  #isBroken(nowMs: number): boolean {
-    const { effect, failsAfterMs } = this.profile;
-    return (effect === 'exits' || effect === 'fails-check') && nowMs - (this.sinceMs ?? Infinity) >= failsAfterMs;
+  get isStopped(): boolean {
+    return this.#state === 'stopped';
   }
 
-  /** An orderly shutdown. A current client checks its health once more. */
-  terminate(nowMs: number): Said | null {
-    const isBroken = this.#isBroken(nowMs);
-    this.isAlive = false;
-    if (this.sinceMs === null || this.#isDone) return null;
-    // Nothing tells the cluster why a released client has left.
-    this.leftHealthy = !isBroken && !this.profile.isReleased;
-    return isBroken && !this.profile.isReleased ? { status: 'rejected', failure: CHECK } : { status: 'left' };
+  /** Whether Confman knew that it serves when it decided on what happens now. */
+  get #isKnownToServe(): boolean {
+    return this.isServing && this.passingMs <= kernel().nowMs - reactionMs(this.pod.service);
   }
 
-  /** Called once a second. */
-  tick(nowMs: number): Said | null {
-    if (this.sinceMs === null || this.#isDone) return null;
-    const said = this.#act(nowMs, nowMs - this.sinceMs);
-    this.#isDone = said?.status === 'rejected' || said?.status === 'unaffected';
-    return said;
+  /** Stops it for new values. */
+  interrupt(): void {
+    this.#announce();
+    this.stop();
   }
 
-  #act(nowMs: number, ageMs: number): Said | null {
-    const { effect, startMs, failsAfterMs, probe, isReleased } = this.profile;
-    const isBroken = this.#isBroken(nowMs);
-    if (effect === 'none') return { status: 'unaffected' };
-    if (isBroken && effect === 'exits') return { status: 'rejected' };
-    if (isBroken && probe !== null && ageMs >= failsAfterMs + probe.afterMs) {
-      if (probe.signal === 'SIGTERM') return this.terminate(nowMs);
-      this.isAlive = false;
-      return null;
-    }
-    if (ageMs % REPORT_MS !== 0) return null;
-    if (ageMs < startMs) return { status: 'applying' };
-    if (!isBroken) {
-      this.hasAccepted = true;
-      return { status: 'accepted' };
-    }
-    if (this.hasAccepted && ++this.#failures >= HEALTH_FAILURES_MAX) return { status: 'rejected' };
-    if (!isReleased) return { status: 'applying', failure: CHECK };
-    return this.hasAccepted ? null : { status: 'applying' };
+  stop(): void {
+    this.#cancel();
+    this.#enter('stopped');
+  }
+
+  /** @param onCrash called from the simulation's own process */
+  start(values: Values, onCrash: () => void): void {
+    this.#take(values, 'starts');
+    [this.#onCrash, this.startedMs] = [onCrash, kernel().nowMs];
+    this.#enter('starting');
+    this.#cancel = kernel().after(this.pod.service.startMs, kernel().world, () => this.#run(values));
+  }
+
+  /** Changes its values without a restart. */
+  reload(values: Values): void {
+    if (this.#state === 'starting') return this.start(values, this.#onCrash);
+    this.wasServing = this.#isKnownToServe;
+    if (this.#listener.harmOf(this.pod, values)?.afterMs === 0) this.#announce();
+    this.#take(values, 'reloads');
+    this.#run(values);
+  }
+
+  check(): CheckResult {
+    const state = this.#state;
+    this.#notePassing();
+    if (this.isServing) return 200;
+    this.hasShownHarm ||= this.isHarmed && state !== 'hang' && !this.isLeaving;
+    this.seenDownMs = Math.min(this.seenDownMs, kernel().nowMs + (state === 'hang' ? REPORT_MS : 0));
+    return state === 'hang' ? 'hangs' : state === 'stopped' || state === 'starting' ? 'refused' : 500;
+  }
+
+  /** Call it when the pod has fallen ill or recovered. */
+  update(): void {
+    if (this.isServing && this.downMs !== null) this.upMs = kernel().nowMs;
+    if (this.isServing) [this.downMs, this.seenDownMs, this.isInterrupted] = [null, Infinity, false];
+    else this.downMs ??= kernel().nowMs;
+    if (!this.pod.service.checked) this.#notePassing();
+  }
+
+  #notePassing(): void {
+    this.passingMs = this.isServing ? Math.min(this.passingMs, kernel().nowMs) : Infinity;
+  }
+
+  #announce(): void {
+    this.wasServing = this.#isKnownToServe;
+    if (!this.wasServing) return;
+    this.#listener.onInterrupt(this);
+    this.isInterrupted = true;
+  }
+
+  #take(values: Values, verb: string): void {
+    this.#cancel();
+    kernel().log(this.pod.name, `${verb} with ${describe(values)}`);
+    if (this.values !== null && describe(this.values) !== describe(values)) this.#listener.onValues(this, values);
+    [this.values, this.isHarmed] = [values, false];
+  }
+
+  #run(values: Values): void {
+    const harm = this.#listener.harmOf(this.pod, values);
+    const fail = ({ effect }: Harm): void => {
+      this.#failedWith = harm;
+      const crashes = effect === 'crash' || !this.pod.service.checked;
+      [this.isHarmed, this.pod.troubleMs] = [true, kernel().nowMs];
+      kernel().log(this.pod.name, `fails: ${crashes ? 'crash' : effect}`);
+      this.#enter(crashes ? 'stopped' : effect);
+      if (crashes) this.#onCrash();
+    };
+    // A failure lasts: one that comes and goes with each restart would escape three checks in a row.
+    if (harm !== null && (harm.afterMs === 0 || harm === this.#failedWith)) return fail(harm);
+    if (this.#state !== 'running') kernel().log(this.pod.name, this.pod.isIll ? 'runs, but is ill' : 'serves');
+    this.#enter('running');
+    if (harm !== null) this.#cancel = kernel().after(harm.afterMs, kernel().world, () => fail(harm));
+  }
+
+  #enter(state: 'stopped' | 'starting' | 'running' | 'errors' | 'hang'): void {
+    if (state === 'stopped') [this.wasServing, this.passingMs] = [this.wasServing && this.isInterrupted, Infinity];
+    this.#state = state;
+    this.update();
   }
 }

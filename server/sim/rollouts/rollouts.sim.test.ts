@@ -1,45 +1,41 @@
 import { expect, test } from 'vitest';
-import { loadBundled } from '../bundled.ts';
-import { loadMutant } from '../mutant-simulation.ts';
-import type * as World from './fleet-world.ts';
+import { must } from '../../../lib/kernel/assert.ts';
+import { loadFleet } from './bundle.ts';
+import { MUTANTS } from './mutants.ts';
+import { drawScenario } from './scenario.ts';
 
-const ENTRY = 'server/sim/rollouts/fleet-world.ts';
-const SEEDS = Array.from({ length: 150 }, (_, at) => at + 1);
+const SEEDS = { from: 5, count: 200 };
 
-test('rollouts keep their promise while drivers change, reports get lost and instances leave', async () => {
-  const { simulateFleet } = await loadBundled<typeof World>(ENTRY);
-  const outcomes = SEEDS.map((seed) => simulateFleet(seed));
+test('a fleet keeps every promise while programs fail, pods are replaced, leaders change and messages get lost', async ({ annotate }) => {
+  const { runSeeds, explain } = await loadFleet();
+  const lines: string[] = [];
+  const say = (line: string): void => void lines.push(line);
+  const { failed, seen } = await runSeeds(SEEDS.from, SEEDS.count, say);
+  if (failed[0] !== undefined) await explain(failed[0], 60, say);
+  expect(failed, lines.join('\n')).toEqual([]);
+  await annotate(lines.join('\n'));
   // Runs in which nothing happens would prove nothing.
-  expect(outcomes.map(({ end }) => end)).toEqual(
-    expect.arrayContaining(['published', 'paused left', 'rolled-back rejected', 'rolled-back silent', 'rolled-back timeout']),
-  );
-  for (const count of ['driverChanges', 'lostReports', 'departures'] as const)
-    expect(outcomes.reduce((sum, outcome) => sum + outcome[count], 0)).toBeGreaterThan(SEEDS.length / 2);
+  const ends = ['published', 'paused left', 'paused unhealthy', 'rolled-back rejected', 'rolled-back silent', 'rolled-back timeout'];
+  expect(Object.keys(seen)).toEqual(expect.arrayContaining([...ends, 'hold of a write']));
 });
 
-test.each([
-  {
-    name: 'stages that count all services as one',
-    file: 'server/features/rollouts/tally.ts',
-    find: "const name = isSplit ? given : '';",
-    put: "const name = '';",
-    alarm: /switch at once|has reached|is published/,
-  },
-  {
-    name: 'a selection without a limit',
-    file: 'server/features/rollouts/pick.ts',
-    find: 'limitOf(service, seen) - switchingIn(target)',
-    put: 'Infinity',
-    alarm: /switch at once/,
-  },
-  {
-    name: 'a replacement for every canary that leaves',
-    file: 'server/features/rollouts/progress.ts',
-    find: 'const lost = left - ',
-    put: 'const lost = 0 * ',
-    alarm: /a bad value has reached/,
-  },
-])('the checks notice $name', async ({ alarm, ...mutant }) => {
-  const { simulateFleet } = await loadMutant<typeof World>(ENTRY, mutant);
-  expect(() => SEEDS.map((seed) => simulateFleet(seed))).toThrow(alarm);
+test.each(MUTANTS)('the checks notice $name', async (mutant) => {
+  const { runSeed } = await loadFleet(mutant);
+  expect((await runSeed(mutant.seed)).alarm?.message).toMatch(mutant.alarm);
+});
+
+test('the seeds of the mutants keep every promise without them', async () => {
+  const { runSeed } = await loadFleet();
+  for (const { seed } of MUTANTS) expect((await runSeed(seed)).alarm, `seed ${seed}`).toBeNull();
+});
+
+test('a failing seed shrinks to a replay with the same alarm', async () => {
+  const mutant = must(
+    MUTANTS.find(({ seed }) => drawScenario(seed).steps.length > 3),
+    'a scenario has steps to spare',
+  );
+  const { shrink, runSeed } = await loadFleet(mutant);
+  const without = await shrink(mutant.seed);
+  expect(without).not.toEqual([]);
+  expect((await runSeed(mutant.seed, without)).alarm?.message).toMatch(mutant.alarm);
 });

@@ -1,0 +1,116 @@
+/** Keeps the pods of a service running as Kubernetes does: it restarts, probes, scales and replaces them. */
+import { Instance, type InstanceListener } from './instance.ts';
+import type { Network } from './network.ts';
+import type { Pod, Program } from './program.ts';
+import type { Service } from './scenario.ts';
+import { kernel } from './system/kernel.ts';
+
+const PROBE_MS = 2000;
+/** The pauses of a crash loop. */
+const BACKOFF_MS = { min: 2000, max: 40_000 };
+/** Time for which a new pod may stay unready before a rolling restart gives up. */
+const PROGRESS_MS = 30_000;
+
+export class Deployment {
+  readonly service: Service;
+  /** All that there have been. */
+  readonly allPods: Pod[] = [];
+  readonly #network: Network;
+  readonly #listener: InstanceListener;
+  /** Pods that are not deleted. */
+  readonly #pods = new Set<Pod>();
+  readonly #lives: { readonly instance: Instance; endMs: number }[] = [];
+
+  constructor(service: Service, network: Network, listener: InstanceListener) {
+    this.service = service;
+    this.#network = network;
+    this.#listener = listener;
+  }
+
+  /** Instances whose process runs, and is not being shut down. */
+  get instances(): readonly Instance[] {
+    return this.#lives.map(({ instance }) => instance).filter(({ program }) => !program.isLeaving);
+  }
+
+  get programs(): readonly Program[] {
+    return this.instances.map(({ program }) => program);
+  }
+
+  /** Whether every pod has a process. */
+  get isComplete(): boolean {
+    return this.instances.length === this.#pods.size;
+  }
+
+  /** The pods that have had a process since then. */
+  sizeSince(sinceMs: number): number {
+    return new Set(this.#lives.filter(({ endMs }) => endMs >= sinceMs).map(({ instance }) => instance.program.pod)).size;
+  }
+
+  wasDown(pod: Pod, sinceMs: number): boolean {
+    const program = this.instanceOf(pod)?.program;
+    return program?.isServing !== true || program.upMs >= sinceMs;
+  }
+
+  add(): Pod {
+    const { service } = this;
+    const number = this.allPods.length + 1;
+    const name = `${service.name}-${number}`;
+    const pod: Pod = { service, number, name, disk: new Map(), isIll: false, troubleMs: -Infinity, leftMs: -Infinity };
+    this.allPods.push(pod);
+    this.#pods.add(pod);
+    this.#launch(pod, 0);
+    return pod;
+  }
+
+  remove(pod: Pod): void {
+    if (this.#pods.size > 1 && this.#pods.delete(pod)) this.instanceOf(pod)?.terminate();
+  }
+
+  /** Replaces the pods one by one, with a surge of one. */
+  async restartAll(): Promise<void> {
+    for (const old of Array.from(this.#pods)) {
+      const pod = this.add();
+      const endMs = kernel().nowMs + PROGRESS_MS;
+      while (this.instanceOf(pod)?.program.isServing !== true && kernel().nowMs < endMs) await kernel().sleep(PROBE_MS);
+      if (kernel().nowMs >= endMs) return;
+      this.remove(old);
+    }
+  }
+
+  setIll(pod: Pod, isIll: boolean): void {
+    if (pod.isIll === isIll || !this.service.checked) return;
+    kernel().log(pod.name, isIll ? 'falls ill' : 'recovers');
+    pod.isIll = isIll;
+    if (isIll) pod.troubleMs = kernel().nowMs;
+    this.instanceOf(pod)?.program.update();
+  }
+
+  instanceOf(pod: Pod): Instance | undefined {
+    return this.instances.find(({ program }) => program.pod === pod);
+  }
+
+  #launch(pod: Pod, restarts: number): void {
+    const { world } = kernel();
+    const onExit = (): void => {
+      life.endMs = kernel().nowMs;
+      const pauseMs = Math.min(BACKOFF_MS.max, BACKOFF_MS.min * 4 ** restarts);
+      kernel().after(pauseMs, world, () => void (this.#pods.has(pod) && this.#launch(pod, restarts + 1)));
+    };
+    const instance = new Instance(pod, world.random.fork(`${pod.name} ${restarts}`), this.#network, this.#listener, onExit);
+    const life = { instance, endMs: Infinity };
+    this.#lives.push(life);
+    this.#probe(instance, kernel().nowMs);
+  }
+
+  /** @param sinceMs when the probe last ended the program */
+  #probe(instance: Instance, sinceMs: number): void {
+    const { liveness } = this.service;
+    const { program } = instance;
+    if (liveness === null || program.isLeaving) return;
+    const { nowMs, world } = kernel();
+    // Each start gets its time, as with `--liveness` or a startup probe.
+    const fails = program.values !== null && nowMs - Math.max(program.downMs ?? nowMs, program.startedMs, sinceMs) >= liveness.afterMs;
+    if (fails) instance.endProgram(liveness.signal);
+    kernel().after(PROBE_MS, world, () => this.#probe(instance, fails ? nowMs : sinceMs));
+  }
+}

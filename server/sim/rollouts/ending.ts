@@ -1,0 +1,128 @@
+/** The end of a run: once the faults have stopped, whatever stands still needs a true cause, and a repair has to reach every instance. */
+import { planMs } from '../../../lib/contract/rollouts.ts';
+import type { Operator } from './operator.ts';
+import type { Program } from './program.ts';
+import type { Fleet, Promises } from './promises.ts';
+import { KEYS, SOURCE, describe, namespacesOf } from './scenario.ts';
+import { kernel } from './system/kernel.ts';
+
+/** Time in which the slowest fleet gets through all stages of two rollouts. */
+const DEADLINE_MS = 900_000;
+/** Added to the plan's timeout: the longest start that is not yet a failure, and the reports about it. */
+const QUIET_MS = 35_000;
+
+export class Ending {
+  readonly #fleet: Fleet;
+  readonly #promises: Promises;
+  readonly #operator: Operator;
+  /** When a program last got new values. */
+  switchedMs = 0;
+
+  constructor(fleet: Fleet, promises: Promises, operator: Operator) {
+    this.#fleet = fleet;
+    this.#promises = promises;
+    this.#operator = operator;
+  }
+
+  async run(): Promise<void> {
+    if (await this.#settles()) return;
+    await this.#checkStatus();
+    await this.#repair();
+    // A pod that was down during the repair may still have caused a pause or a hold.
+    for (let attempts = 0; attempts < 2; attempts++) {
+      await this.#proceed(attempts);
+      if (await this.#settles()) return;
+    }
+    const { history } = this.#fleet;
+    const left = [...history.active.map(({ value }) => value), ...history.holds.map(({ name }) => `the hold of ${name}`)];
+    kernel().fail(`progress: after all repairs, these are left: ${[...left, ...this.#lagging().map(({ pod }) => pod.name)].join(', ')}`);
+  }
+
+  get #programs(): readonly Program[] {
+    return this.#fleet.deployments.flatMap(({ programs }) => programs);
+  }
+
+  /** Programs that do not run the published values. */
+  #lagging(): readonly Program[] {
+    const { history } = this.#fleet;
+    return this.#programs.filter(({ pod, values }) =>
+      Object.entries(history.published(pod.service.namespace)).some(([key, one]) => key !== pod.service.ignores && values?.[key] !== one),
+    );
+  }
+
+  /** Waits until nothing moves. @returns whether every program serves the published values then, without a rollout or a hold */
+  async #settles(): Promise<boolean> {
+    const { history, deployments, scenario } = this.#fleet;
+    const startMs = kernel().nowMs;
+    for (let movedMs = startMs; kernel().nowMs - startMs < DEADLINE_MS; await kernel().sleep(2000)) {
+      const works = (program: Program): boolean => program.isServing && this.#promises.harmOf(program.pod, program.values ?? {}) === null;
+      const isDone = history.active.length + history.holds.length + this.#lagging().length === 0;
+      if (isDone && this.#programs.every(works) && deployments.every(({ isComplete }) => isComplete)) return true;
+      if (history.active.some(({ head }) => head.state === 'running')) movedMs = kernel().nowMs;
+      if (kernel().nowMs - Math.max(movedMs, this.switchedMs) >= planMs(scenario.plan.timeout) + QUIET_MS) return false;
+    }
+    const running = history.active.filter(({ head }) => head.state === 'running');
+    kernel().fail(`progress: without faults, this does not end: ${running.map(({ value }) => value).join(', ') || 'the restarts'}`);
+    return false;
+  }
+
+  /** Every serving instance that lags is in the status, with a true reason. */
+  async #checkStatus(): Promise<void> {
+    const { history } = this.#fleet;
+    const { data } = await this.#operator.client.restarts.status();
+    for (const one of [...data.instances, ...(data.unavailable ?? [])]) kernel().log('status', describe(one));
+    const named = data.unavailable?.map(({ name }) => name) ?? [];
+    for (const program of this.#lagging()) {
+      const { name, service } = program.pod;
+      const hasCandidate = history.active.some(({ key, value }) => program.values?.[key] === value);
+      if (!program.isServing || service.driver === 'released' || hasCandidate) continue;
+      const conditions = data.instances.filter((one) => one.name === name).map(({ condition }) => condition);
+      const isBlocked = this.#programs.some(({ pod, isServing }) => pod.service === service && !isServing && named.includes(pod.name));
+      const isHeld = data.holds.some((hold) => hold.service === service.name);
+      const reasons = { fallback: true, held: isHeld, waiting: isBlocked };
+      if (!conditions.some((condition) => reasons[condition]))
+        kernel().fail(
+          `status: ${name} keeps ${describe(program.values ?? {})}, and no cause is named (${conditions.join() || 'unlisted'})`,
+        );
+    }
+    for (const { kind, service, name } of history.holds) {
+      const own = this.#programs.filter(({ pod }) => pod.service.name === service);
+      const proof = own.find((one) => one.isServing && !this.#lagging().includes(one));
+      if (kind === 'rollback' && proof !== undefined)
+        kernel().fail(`status: the hold of ${name} lasts, although ${proof.pod.name} serves with the published values`);
+    }
+  }
+
+  /** Cures the pods, withdraws bad candidates, and overwrites bad values. */
+  async #repair(): Promise<void> {
+    const { history, deployments, scenario } = this.#fleet;
+    const isBad = (value: string): boolean =>
+      scenario.steps.some(({ action }) => 'harm' in action && action.value === value && action.harm);
+    kernel().log('operator', 'repairs everything');
+    for (const deployment of deployments) for (const pod of deployment.allPods) deployment.setIll(pod, false);
+    for (const rollout of history.active) if (isBad(rollout.value)) await this.#operator.control(rollout, 'rollback');
+    for (const namespace of namespacesOf(scenario))
+      for (const key of KEYS[namespace] ?? []) {
+        const value = history.published(namespace)[key] ?? '';
+        if (isBad(value) && !scenario.paceWrites) this.#promises.forcedMs = Infinity;
+        if (isBad(value)) await this.#operator.change({ type: 'write', namespace, key, value: `${value}-fixed` });
+      }
+  }
+
+  /** Does what the status advises. Only a write ends a fallback. */
+  async #proceed(attempt: number): Promise<void> {
+    const { history, scenario } = this.#fleet;
+    const { instances } = (await this.#operator.client.restarts.status()).data;
+    kernel().log('operator', 'releases and resumes');
+    for (const namespace of new Set(
+      instances.flatMap((one) => (one.condition === 'fallback' && one.namespace !== SOURCE ? one.namespace : [])),
+    )) {
+      if (!scenario.paceWrites) this.#promises.forcedMs = Infinity;
+      await this.#operator.change({ type: 'write', namespace, key: 'mode', value: `retry${attempt}` });
+    }
+    this.#promises.releasedMs = kernel().nowMs;
+    for (const namespace of new Set(history.holds.map((hold) => hold.namespace))) await this.#operator.release(namespace);
+    for (const rollout of history.active)
+      await this.#operator.control(rollout, rollout.head.cause?.code === 'unaffected' ? 'advance' : 'resume');
+  }
+}

@@ -1,0 +1,121 @@
+/** What the replicated state has held at each index of the log. The checks compare programs and responses with it. */
+import { isActive } from '../../../lib/contract/rollouts.ts';
+import type { TestCluster } from '../../engine/testing/test-cluster.ts';
+import type { TestEngine } from '../../engine/testing/test-engine.ts';
+import type { HoldRow, RolloutHead } from '../../state/types.ts';
+import type { Values } from './program.ts';
+import { KEYS, SOURCE, type Scenario, namespacesOf } from './scenario.ts';
+import { kernel } from './system/kernel.ts';
+
+export interface Rollout {
+  readonly namespace: string;
+  readonly number: number;
+  readonly key: string;
+  readonly value: string;
+  head: RolloutHead;
+  /** When an instance of each name was last selected. */
+  readonly selectedMs: Map<string, number>;
+}
+
+interface Moment {
+  readonly index: number;
+  readonly atMs: number;
+  /** With the inherited values, by namespace. */
+  readonly published: ReadonlyMap<string, Values>;
+  readonly candidates: readonly string[];
+}
+
+export interface HistoryListener {
+  /** A rollout has changed its state. */
+  readonly onRollout: (rollout: Rollout) => void;
+  readonly onHold: (hold: HoldRow) => void;
+}
+
+const keyOf = ({ namespace, service, values }: HoldRow): string => `${namespace} ${service} ${values}`;
+
+export class History {
+  readonly rollouts = new Map<string, Rollout>();
+  holds: readonly HoldRow[] = [];
+  /** Until when there has been a hold; infinite while there is one. */
+  holdsMs = -Infinity;
+  readonly #moments: Moment[] = [];
+  readonly #selected = new Set<string>();
+  readonly #scenario: Scenario;
+  readonly #listener: HistoryListener;
+
+  constructor(log: TestCluster, scenario: Scenario, listener: HistoryListener) {
+    this.#scenario = scenario;
+    this.#listener = listener;
+    for (const engine of log.engines) engine.onApplied('default', (index) => void (index > this.index && this.#read(engine, index)));
+  }
+
+  get index(): number {
+    return this.#moments.at(-1)?.index ?? 0;
+  }
+
+  get active(): readonly Rollout[] {
+    return [...this.rollouts.values()].filter(({ head }) => isActive(head.state));
+  }
+
+  published(namespace: string, atMs = Infinity): Values {
+    return this.#moments.findLast((moment) => moment.atMs <= atMs)?.published.get(namespace) ?? {};
+  }
+
+  /** When a value was published; infinite if it never was. */
+  publishedMs(namespace: string, key: string, value: string | undefined): number {
+    return this.#moments.find(({ published }) => published.get(namespace)?.[key] === value)?.atMs ?? Infinity;
+  }
+
+  indexAt(atMs: number): number {
+    return this.#moments.findLast((moment) => moment.atMs <= atMs)?.index ?? 0;
+  }
+
+  /** Whether a value was published, or a candidate on offer, at `index` or later. */
+  wasCurrent(namespace: string, key: string, value: string, index: number): boolean {
+    return this.#moments.some(
+      (moment) => moment.index >= index && (moment.published.get(namespace)?.[key] === value || moment.candidates.includes(value)),
+    );
+  }
+
+  #read(engine: TestEngine, index: number): void {
+    const namespaces = namespacesOf(this.#scenario);
+    const own = (namespace: string): Values =>
+      Object.fromEntries(
+        (KEYS[namespace] ?? []).map((key) => [key, engine.read('default', { type: 'entry', namespace, key }).data?.value ?? '']),
+      );
+    const inherited = this.#scenario.inherits ? own(SOURCE) : {};
+    const published = new Map(namespaces.map((namespace) => [namespace, { ...inherited, ...own(namespace) }]));
+    const changed = namespaces.flatMap((namespace) => this.#readRollout(engine, namespace) ?? []);
+    this.#moments.push({ index, atMs: kernel().nowMs, published, candidates: this.active.map(({ value }) => value) });
+    const [before, holds] = [this.holds, engine.read('default', { type: 'holds' }).data];
+    [this.holds, this.holdsMs] = [holds, holds.length > 0 ? Infinity : Math.min(this.holdsMs, kernel().nowMs)];
+    for (const hold of before) if (!holds.map(keyOf).includes(keyOf(hold))) kernel().log('cluster', `the hold ${keyOf(hold)} ends`);
+    for (const hold of holds) {
+      if (before.map(keyOf).includes(keyOf(hold))) continue;
+      kernel().log('cluster', `hold ${keyOf(hold)} of a ${hold.kind}: ${hold.name} ${hold.cause}`);
+      this.#listener.onHold(hold);
+    }
+    for (const rollout of changed) this.#listener.onRollout(rollout);
+  }
+
+  /** @returns the rollout if its state has changed */
+  #readRollout(engine: TestEngine, namespace: string): Rollout | null {
+    const row = engine.read('default', { type: 'rollout', namespace, number: null, known: null }).data?.rollout;
+    if (row === null || row === undefined) return null;
+    const { head, number, changes, instances } = row;
+    const known = this.rollouts.get(head.id);
+    const state = known?.head.state;
+    const rollout = known ?? { namespace, number, key: changes[0]?.key ?? '', value: changes[0]?.value ?? '', head, selectedMs: new Map() };
+    rollout.head = head;
+    this.rollouts.set(head.id, rollout);
+    for (const { instance, name, stage } of instances) {
+      if (this.#selected.has(`${head.id} ${instance}`)) continue;
+      this.#selected.add(`${head.id} ${instance}`);
+      rollout.selectedMs.set(name, kernel().nowMs);
+      kernel().log('cluster', `${rollout.value} selects ${name} in stage ${stage}`);
+    }
+    if (state === head.state) return null;
+    kernel().log('cluster', `${rollout.value} is ${head.state}${head.cause === null ? '' : ` (${head.cause.code}): ${head.cause.text}`}`);
+    return rollout;
+  }
+}

@@ -1,0 +1,232 @@
+/** Checks the promises about programs whenever one of them, or the replicated state, changes. The guide lists the same conditions. */
+import { unavailableLimit } from '../../../lib/contract/instances.ts';
+import { HEALTH_FAILURES_MAX, REPORT_MS, type RolloutCause, SILENT_MS } from '../../../lib/contract/rollouts.ts';
+import type { HoldRow } from '../../state/types.ts';
+import type { Deployment } from './deployment.ts';
+import type { History, Rollout } from './history.ts';
+import type { Network } from './network.ts';
+import { type Pod, type Program, type Values, reactionMs } from './program.ts';
+import { type Harm, SOURCE, type Scenario, type Service, describe } from './scenario.ts';
+import { kernel } from './system/kernel.ts';
+
+export interface Fleet {
+  readonly scenario: Scenario;
+  readonly network: Network;
+  readonly history: History;
+  readonly deployments: readonly Deployment[];
+}
+
+/** Time that a report needs to reach the coordinator, and a permit to reach its instance. */
+const TRANSIT_MS = 1000;
+/** Time that the checks need to call a program failing: the last one that passes, and three that do not. */
+const VERDICT_MS = (HEALTH_FAILURES_MAX + 1) * REPORT_MS + TRANSIT_MS;
+/** Longest time for which an instance waits for a cluster that it cannot reach. */
+const PATIENCE_MS = 120_000;
+
+const lagMs = (service: Service): number => reactionMs(service) + TRANSIT_MS;
+const namesOf = (programs: readonly Program[]): string => programs.map(({ pod }) => pod.name).join(', ');
+
+/** What is remembered about one program. */
+interface Past {
+  /** The published values that it lacked, each time that it was told that it is held back. */
+  readonly held: { readonly values: Values; readonly atMs: number }[];
+  /** What it ran before its present candidates. */
+  before: { readonly values: Values; readonly atMs: number } | null;
+}
+
+export class Promises {
+  /** When an operator last made instances switch without permits, and last released holds. */
+  forcedMs = -Infinity;
+  releasedMs = -Infinity;
+  readonly #fleet: Fleet;
+  readonly #harms = new Map<string, Harm>();
+  readonly #pasts = new WeakMap<Program, Past>();
+  /** The serving programs that each bad candidate has reached. */
+  readonly #reached = new Map<string, Set<Program>>();
+
+  constructor(fleet: Fleet, { steps }: Scenario) {
+    this.#fleet = fleet;
+    for (const { action } of steps) if ('harm' in action && action.harm !== null) this.#harms.set(action.value, action.harm);
+  }
+
+  harmOf({ service, number }: Pick<Pod, 'service' | 'number'>, values: Values): Harm | null {
+    const harms = Object.entries(values).flatMap(([key, value]) => (key === service.ignores ? [] : (this.#harms.get(value) ?? [])));
+    const own = harms.filter((harm) => harm.service === service.name && (harm.pod ?? number) === number);
+    return own.toSorted((a, b) => a.afterMs - b.afterMs)[0] ?? null;
+  }
+
+  /** No serving instance is stopped while `maxUnavailable` others are down. */
+  onInterrupt(program: Program): void {
+    const { network, scenario } = this.#fleet;
+    const { service, name } = program.pod;
+    const { nowMs } = kernel();
+    const decidedMs = nowMs - lagMs(service);
+    if (network.hadOutage(decidedMs - PATIENCE_MS) || this.forcedMs > decidedMs - SILENT_MS) return;
+    // Released clients take no permits, so only their stages are paced.
+    if (service.driver === 'released' && (scenario.steps.some(({ action }) => action.type === 'write') || this.#hasEndedRollout())) return;
+    const deployment = this.#deploymentOf(service);
+    const isKnown = ({ seenDownMs }: Program): boolean =>
+      service.driver !== 'released' && seenDownMs + TRANSIT_MS <= decidedMs && !network.wasDisturbed(decidedMs);
+    const down = deployment.programs.filter((other) => other !== program && !other.isServing && (other.isInterrupted || isKnown(other)));
+    if (down.length >= unavailableLimit(scenario.plan.maxUnavailable, this.#sizeSince(service, decidedMs - SILENT_MS)))
+      kernel().fail(`availability: ${name} is stopped while these are down: ${namesOf(down)}`);
+  }
+
+  onPermit(program: Program, state: string, sentMs: number): void {
+    const { history, network } = this.#fleet;
+    const { namespace, ignores } = program.pod.service;
+    const published = history.published(namespace);
+    // Otherwise the request may be about other values.
+    const isCurrent = describe(published) === describe(history.published(namespace, sentMs - TRANSIT_MS)) && !network.wasDisturbed(sentMs);
+    if (state !== 'held' || !isCurrent) return;
+    const values = Object.fromEntries(Object.entries(published).filter(([key, one]) => key !== ignores && program.values?.[key] !== one));
+    if (this.#harmsAll(program.pod.service, values)) this.#pastOf(program).held.push({ values, atMs: sentMs });
+  }
+
+  onValues(program: Program, values: Values): void {
+    this.#checkHeld(program, values);
+    this.#checkReturn(program, values);
+    for (const [key, value] of this.#candidatesIn(program, values)) this.#checkShare(program, key, value);
+  }
+
+  /** A good value is never blamed, a bad one never published, and a pause has a true cause. */
+  onRollout(rollout: Rollout): void {
+    const { value, head, selectedMs } = rollout;
+    const { code, text = '' } = head.cause ?? {};
+    const tested = this.#tested(value);
+    if (head.state === 'published' && tested.length > 0) kernel().fail(`containment: ${value} is published, and broke ${namesOf(tested)}`);
+    if (head.state === 'published') this.#checkTested(rollout);
+    const pods = this.#podsIn(text);
+    if (head.state === 'paused' && !this.#isTrue(code, pods)) kernel().fail(`cause: ${value} is paused, and this is not so: ${text}`);
+    if (head.state !== 'rolled-back' || (code !== 'rejected' && code !== 'silent' && code !== 'timeout')) return;
+    if (!pods.some((pod) => this.#isSuspect(pod, selectedMs.get(pod.name) ?? 0) || this.harmOf(pod, { [rollout.key]: value }) !== null))
+      kernel().fail(`blame: ${value} does no harm there, and is rolled back: ${text}`);
+  }
+
+  /** A hold names an instance that has failed. */
+  onHold({ name, kind, cause }: HoldRow): void {
+    const [pod] = this.#podsIn(name);
+    const sinceMs = kernel().nowMs - SILENT_MS - VERDICT_MS;
+    if (pod === undefined || pod.isIll || this.#isSuspect(pod, sinceMs)) return;
+    if (this.#deploymentOf(pod.service).instanceOf(pod)?.program.isHarmed === true) return;
+    // A supervisor may be reacting to values that have never worked, but not to the last known good ones.
+    if (kind === 'rollback' || pod.leftMs < sinceMs) kernel().fail(`blame: a hold says "${name} ${cause}", which nothing has harmed`);
+  }
+
+  /** Every service with a serving instance has tested a published value. */
+  #checkTested({ namespace, key, value, selectedMs }: Rollout): void {
+    const { deployments, network } = this.#fleet;
+    const sinceMs = kernel().nowMs - REPORT_MS;
+    for (const { service, programs, allPods } of deployments) {
+      const isReached =
+        (namespace === SOURCE || namespace === service.namespace) && key !== service.ignores && service.driver !== 'released';
+      if (!isReached || network.wasDisturbed(sinceMs) || allPods.some(({ name }) => selectedMs.has(name))) continue;
+      if (programs.some(({ isServing, passingMs }) => isServing && passingMs < sinceMs))
+        kernel().fail(`containment: ${value} is published, and ${service.name} has not tested it`);
+    }
+  }
+
+  /** Whether the cause of a pause holds for the pods that it names. */
+  #isTrue(cause: RolloutCause | undefined, pods: readonly Pod[]): boolean {
+    const { history, deployments, network } = this.#fleet;
+    const sinceMs = kernel().nowMs - SILENT_MS - REPORT_MS;
+    if (cause === 'left') return pods.length > 0 && pods.every(({ leftMs }) => leftMs > -Infinity);
+    if (cause === 'not-allowed') return history.holdsMs >= sinceMs;
+    if (cause === 'unaffected') return deployments.some(({ service }) => service.ignores !== null);
+    if (cause === 'unhealthy')
+      return network.hadOutage(sinceMs) || pods.some((pod) => this.#deploymentOf(pod.service).wasDown(pod, sinceMs));
+    return true;
+  }
+
+  /** Whether Confman cannot tell what has happened to a pod from the effect of the values that it got at `sinceMs`. */
+  #isSuspect({ troubleMs, leftMs, service }: Pod, sinceMs: number): boolean {
+    const { network } = this.#fleet;
+    const hasLeftUnheard = leftMs >= sinceMs - VERDICT_MS && network.wasDisturbed(leftMs, leftMs + REPORT_MS);
+    // A released client says nothing about its health before a candidate, and names no failure.
+    const isUnknown = service.driver === 'released' && (troubleMs > -Infinity || network.wasDisturbed(sinceMs));
+    return troubleMs >= sinceMs - VERDICT_MS || hasLeftUnheard || isUnknown || network.hadOutage(sinceMs);
+  }
+
+  /** A held instance gets the held values only by a release or a fix. */
+  #checkHeld(program: Program, values: Values): void {
+    const { name, service } = program.pod;
+    if (this.#fleet.network.hadOutage(kernel().nowMs - lagMs(service) - PATIENCE_MS)) return;
+    const held = this.#pastOf(program).held.find(
+      (one) => one.atMs > this.releasedMs + TRANSIT_MS && Object.entries(one.values).every(([key, value]) => values[key] === value),
+    );
+    if (held !== undefined) kernel().fail(`hold: ${name} was held back from ${describe(held.values)}, and gets that without a release`);
+  }
+
+  /** A rejection returns an instance to what it ran before, apart from what has been published since. */
+  #checkReturn(program: Program, values: Values): void {
+    const { history } = this.#fleet;
+    const { name, service } = program.pod;
+    const past = this.#pastOf(program);
+    const { before } = past;
+    const running = program.values ?? {};
+    if (this.#candidatesIn(program, values).length > 0) {
+      past.before ??= { values: running, atMs: kernel().nowMs - lagMs(service) };
+      if (this.#candidatesIn(program, running).length === 0) past.before = { values: running, atMs: kernel().nowMs - lagMs(service) };
+      return;
+    }
+    past.before = null;
+    if (before === null || !program.isHarmed || this.#candidatesIn(program, running).length === 0) return;
+    if (this.harmOf(program.pod, before.values) !== null) return;
+    const isSkipped = ([key, value]: [string, string]): boolean =>
+      value !== before.values[key] && history.publishedMs(service.namespace, key, value) < before.atMs;
+    if (this.harmOf(program.pod, Object.fromEntries(Object.entries(values).filter(isSkipped))) !== null)
+      kernel().fail(`return: ${name} ran ${describe(before.values)} before its candidate, and returns to ${describe(values)}`);
+  }
+
+  /** A value that fails in the first stage reaches at most that stage's share. */
+  #checkShare(program: Program, key: string, value: string): void {
+    const { scenario, history } = this.#fleet;
+    const { service } = program.pod;
+    if (!program.wasServing || program.values?.[key] === value || !this.#harmsAll(service, { [key]: value })) return;
+    this.#reached.set(value, (this.#reached.get(value) ?? new Set()).add(program));
+    const rollout = [...history.rollouts.values()].find((one) => one.value === value);
+    const size = this.#sizeSince(service, Math.min(...(rollout?.selectedMs.values() ?? [])) - SILENT_MS);
+    const tested = this.#tested(value);
+    if (tested.length > Math.ceil(((scenario.plan.stages[0] ?? 0) * size) / 100))
+      kernel().fail(`containment: ${value} has reached ${namesOf(tested)} of ${size} instances`);
+  }
+
+  /** Those that a bad candidate has reached, without those that were shut down before a check could fail. */
+  #tested(value: string): readonly Program[] {
+    return [...(this.#reached.get(value) ?? [])].filter((program) => !program.isLeaving || program.hasShownHarm);
+  }
+
+  #candidatesIn({ pod }: Program, values: Values): readonly [string, string][] {
+    return Object.entries(values).filter(([key, value]) => this.#fleet.history.publishedMs(pod.service.namespace, key, value) === Infinity);
+  }
+
+  #hasEndedRollout(): boolean {
+    const { history } = this.#fleet;
+    return history.rollouts.size > 1 || history.active.length === 0;
+  }
+
+  #harmsAll(service: Service, values: Values): boolean {
+    return this.harmOf({ service, number: 0 }, values) !== null;
+  }
+
+  /** Released clients name no service, so they count as one. */
+  #sizeSince(service: Service, sinceMs: number): number {
+    const isSame = (other: Service): boolean => other === service || (other.driver === 'released' && service.driver === 'released');
+    return this.#fleet.deployments.reduce((sum, one) => sum + (isSame(one.service) ? one.sizeSince(sinceMs) : 0), 0);
+  }
+
+  #podsIn(text: string): readonly Pod[] {
+    const words = text.split(/[^\w-]/);
+    return this.#fleet.deployments.flatMap(({ allPods }) => allPods).filter(({ name }) => words.includes(name));
+  }
+
+  #deploymentOf(service: Service): Deployment {
+    return this.#fleet.deployments.find((one) => one.service === service) as Deployment;
+  }
+
+  #pastOf(program: Program): Past {
+    const past = this.#pasts.get(program) ?? { held: [], before: null };
+    this.#pasts.set(program, past);
+    return past;
+  }
+}

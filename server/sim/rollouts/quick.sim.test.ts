@@ -1,0 +1,26 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { ROOT } from '../bundled.ts';
+import { mutate } from '../mutant-simulation.ts';
+import { loadFleet } from './bundle.ts';
+import { MUTANTS } from './mutants.ts';
+
+const fleet = loadFleet();
+
+test('a fleet keeps every promise under a few seeds', async () => {
+  const lines: string[] = [];
+  const { failed } = await (await fleet).runSeeds(1, 4, (line) => void lines.push(line));
+  expect(failed, `${lines.join('\n')}\nreplay: npm run sim -- --rollouts --seed N`).toEqual([]);
+});
+
+test('a seed gives the same run, whatever has run before', async () => {
+  const { runSeed } = await fleet;
+  const first = [await runSeed(1), await runSeed(2)];
+  expect([await runSeed(2), await runSeed(1)].toReversed()).toEqual(first);
+  expect(first[0]?.traceHash).not.toBe(first[1]?.traceHash);
+});
+
+test.each(MUTANTS)('the place for "$name" exists', (mutant) => {
+  expect(mutate(mutant, readFileSync(join(ROOT, mutant.file), 'utf8'))).toContain(mutant.put);
+});
