@@ -265,7 +265,7 @@ describe('fallback', () => {
 });
 
 test('whatever fails when, one program ends up with the last values, accepted, and without a permit', () => {
-  const action = fc.tuple(fc.constantFrom('write', 'offer', 'pass', 'fail', 'exit', 'grant', 'gone', 'wait'), fc.nat(3));
+  const action = fc.tuple(fc.constantFrom('write', 'offer', 'pass', 'fail', 'exit', 'grant', 'hold', 'queue', 'gone', 'wait'), fc.nat(3));
   const setup = fc.record({ checked: fc.boolean(), reloads: fc.boolean(), fallback: fc.boolean() });
   fc.assert(
     fc.property(setup, fc.array(action, { maxLength: 40, size: 'max' }), (given, actions) => {
@@ -279,6 +279,8 @@ test('whatever fails when, one program ends up with the last values, accepted, a
         if (type === 'exit' && isRunning) world.exit(1);
         if (type === 'grant') world.event({ type: 'permitted' });
         if (type === 'gone' && world.state.phase === 'stopping') world.gone();
+        if ((type === 'hold' || type === 'queue') && world.state.permit?.state === 'asked')
+          world.event({ type: 'delayed', isHeld: type === 'hold' });
         if (type === 'wait') world.passTo(world.now + number * 4000);
         expect(world.running).toBe(1);
       };

@@ -238,10 +238,11 @@ function adopt<W extends Wanted>(state: Supervisor<W>, options: SupervisorOption
     current: target,
     settling: null,
     permit: isWithdrawn ? null : permit,
-    isHeld: state.isHeld && target === state.origin?.ran,
+    isHeld: state.isHeld && (target.candidate !== undefined || target === state.origin?.ran),
     isAccepted: state.isAccepted && current === target,
     isEnvironmentOnTrial: state.isEnvironmentOnTrial && target.candidate !== undefined,
-    origin: originAfter(state, target, options),
+    // A return that changes nothing cures nothing, so it must not keep a fix away.
+    origin: evidence.failed !== null && target.candidate === undefined ? null : originAfter(state, target, options),
   };
   const adopted: Step<W> = [next, isWithdrawn ? [{ type: 'cancel' }] : []];
   const { failed } = evidence;
@@ -310,7 +311,7 @@ function originAfter<W extends Wanted>(state: Supervisor<W>, next: W, options: S
   const { current, origin, evidence } = state;
   if (next.candidate === undefined) return origin?.isReturning === true ? origin : null;
   const serves = !isFailing(state) && (options.checked ? evidence.hasPassed : evidence.uptimeAtMs !== null);
-  if (current.candidate !== undefined || current.files === '' || !serves) return origin;
+  if (current.candidate !== undefined || current.files === '' || !(serves || state.isHeld)) return origin;
   const published = targetOf({ ...state, offered: next.candidate.published }, options);
   return options.unpaced !== true && needsSwitch(state, published, options) ? { ran: current, isReturning: false } : null;
 }

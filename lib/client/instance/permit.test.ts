@@ -82,6 +82,24 @@ describe('permits', () => {
     expect(slow.take()).toEqual(['reject 1b http-probe', 'reload 1']);
   });
 
+  test('a program that has failed without a switch does not wait at its origin for a recovery', () => {
+    const world = healthy({ paced: true });
+    world.change(wanted(2));
+    world.change(candidate(wanted(1), wanted(2)));
+    world.check(status500, status500, status500);
+    world.change(wanted(3));
+    expect(world.state.current).toEqual(wanted(3));
+  });
+
+  test('a failing program stays held through a candidate that it has already', () => {
+    const world = healthy({ paced: true });
+    world.change(wanted(2));
+    world.event({ type: 'delayed', isHeld: true });
+    world.check(status500, status500, status500);
+    world.change(candidate(wanted(1), wanted(2)));
+    expect([world.state.current, world.take().at(-1)]).toEqual([wanted(1), 'ask 2']);
+  });
+
   test('a shutdown while last known good values start is no failure', () => {
     const world = healthy();
     world.change(candidate(wanted(2), wanted(1)));

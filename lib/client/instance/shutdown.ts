@@ -55,7 +55,14 @@ function blame<W extends Wanted>(state: Supervisor<W>, failure: Failure): Step<W
 export function onStays<W extends Wanted>(state: Supervisor<W>, { checked }: SupervisorOptions): Supervisor<W> {
   const { evidence } = state;
   if (evidence.failed === null) return { ...state, leaving: false };
-  const onTrial = { ...evidence, failing: null, failed: null, isProven: false, uptimeAtMs: checked ? evidence.uptimeAtMs : null };
+  const onTrial = {
+    ...evidence,
+    failing: null,
+    failed: null,
+    overdue: null,
+    isProven: false,
+    uptimeAtMs: checked ? evidence.uptimeAtMs : null,
+  };
   return { ...state, leaving: false, evidence: onTrial, outage: null };
 }
 

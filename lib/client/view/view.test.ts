@@ -283,6 +283,14 @@ describe('an apply that does not settle', () => {
     expect(await opening).toMatchObject({ code: 'deadline' });
   });
 
+  test('does not keep a view that has left from applying later states', async () => {
+    const view = await open({ applyTimeoutMs: 1000 });
+    await write('stuck', 2000);
+    await view.leave();
+    await write('new');
+    expect([applied.at(-1), view.stale]).toEqual(['new', false]);
+  });
+
   test('is followed by the current state if it finishes after a later call', async () => {
     const slow = new AbortController();
     await open({ applyTimeoutMs: 1000, apply: () => (applied.at(-1) === 'slow' ? once(slow.signal, 'abort') : undefined) });
