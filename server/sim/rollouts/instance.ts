@@ -29,6 +29,7 @@ export interface InstanceListener extends ProgramListener {
 const ALL_KEYS = [...new Set(Object.values(KEYS).flat())].toSorted();
 /** Pause before an application behind an agent is started again. */
 const RESTART_MS = 8000;
+const CRASH = new Error('the values do not work');
 
 /** Keeps the known keys, in one order. */
 function valuesOf(valueOf: (key: string) => string | undefined): Values {
@@ -255,7 +256,7 @@ export class Instance implements Link {
       const takesMs = restarts || program.isStopped ? startMs : 0;
       this.#switchTo(values, () => undefined);
       await kernel().sleep(takesMs + 1);
-      if (program.isStopped && !program.isLeaving) throw new Error('the values do not work');
+      if (program.isStopped && !program.isLeaving) throw CRASH;
     };
     const healthy = async (): Promise<boolean> => {
       const result = program.check();
@@ -264,7 +265,7 @@ export class Instance implements Link {
     const options = { service: name, apply, healthy, fallback, startupTimeoutMs: startupTimeoutMs ?? undefined };
     const ended = new Promise<null>((resolve) => signal.addEventListener('abort', () => resolve(null)));
     const view = await Promise.race([ended, client.subscribe(namespace, options)]).catch((error: unknown) => {
-      if (!program.isHarmed && !(isConfmanError(error) && error.retryable)) throw error;
+      if (error !== CRASH && !(isConfmanError(error) && error.retryable)) throw error;
       return null;
     });
     if (view === null) return 1;

@@ -80,7 +80,10 @@ export class Promises {
     const isCurrent = describe(published) === describe(history.published(namespace, sentMs - TRANSIT_MS)) && !network.wasDisturbed(sentMs);
     if (state !== 'held' || !isCurrent) return;
     const values = Object.fromEntries(Object.entries(published).filter(([key, one]) => key !== ignores && program.values?.[key] !== one));
-    if (this.#harmsAll(program.pod.service, values)) this.#pastOf(program).held.push({ values, atMs: sentMs });
+    const harm = this.harmOf({ service: program.pod.service, number: 0 }, values);
+    // Any healthy instance ends the hold of a rollback, and values that fail late let one be healthy first.
+    if (harm?.afterMs !== 0 && history.holds.some(({ kind }) => kind === 'rollback')) return;
+    if (harm !== null) this.#pastOf(program).held.push({ values, atMs: sentMs });
   }
 
   onValues(program: Program, values: Values): void {
@@ -130,7 +133,7 @@ export class Promises {
   #isTrue(cause: RolloutCause | undefined, pods: readonly Pod[]): boolean {
     const { history, deployments, network } = this.#fleet;
     const sinceMs = kernel().nowMs - SILENT_MS - REPORT_MS;
-    if (cause === 'left') return pods.length > 0 && pods.every(({ leftMs }) => leftMs > -Infinity);
+    if (cause === 'left') return pods.length > 0 && pods.every(({ leftMs, troubleMs }) => Math.max(leftMs, troubleMs) > -Infinity);
     if (cause === 'not-allowed') return history.holdsMs >= sinceMs;
     if (cause === 'unaffected') return deployments.some(({ service }) => service.ignores !== null);
     if (cause === 'unhealthy')
