@@ -51,3 +51,13 @@ test('a write stays pending through writes to other keys, until one of its own i
   expect(keysAfter({ a: 2, b: 3 })).toEqual(['a', 'ab']);
   expect(keysAfter({ a: 1, b: 3 })).toEqual(['b']);
 });
+
+test('a write that a candidate has covered stays pending when another candidate replaces that', () => {
+  const written = published({ a: 2, b: 1 }, 1);
+  const over = (id: string, revisions: Readonly<Record<string, number>>): Snapshot => ({
+    ...published(revisions),
+    rollout: { id, published: written },
+  });
+  const pending = pendingWrites([], { from: [BASE], to: [over('fix', { a: 3, b: 1 })] });
+  expect(pendingWrites(pending, { from: [over('fix', { a: 3, b: 1 })], to: [over('other', { a: 2, b: 2 })] })).toHaveLength(1);
+});

@@ -120,6 +120,8 @@ export function pendingWrites(before: readonly PendingWrite[], { from, to, uses 
   });
   const digest = digestOf({ to: published, uses });
   const hasCandidate = from.some(({ rollout }) => rollout !== undefined);
-  const kept = before.filter((one) => one.digest !== digest && contains(published, one) && (hasCandidate || !contains(from, one)));
-  return changes.length === 0 ? kept : [...kept.slice(0, CONTAINS_MAX - 1), { digest, changes }];
+  const kept = before.filter((one) => contains(published, one) && (hasCandidate || !contains(from, one)));
+  return changes.length === 0 || kept.some((one) => one.digest === digest)
+    ? kept
+    : [...kept.slice(0, CONTAINS_MAX - 1), { digest, changes }];
 }

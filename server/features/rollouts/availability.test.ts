@@ -85,3 +85,9 @@ test('publication restarts no more newcomers than the limit allows beside a fail
   fleet.add('web', 3, {}, 3);
   expect([fleet.run(200), fleet.instances.size]).toEqual(['publish', 6]);
 });
+
+test('a canary waits for its permit as long as other instances switch', () => {
+  const fleet = fleetOf(2).know('web0', 'waiting').know('web1', 'switching');
+  fleet.behaviour.set('web0', 'applying');
+  expect(fleet.run(120)).toBeNull();
+});

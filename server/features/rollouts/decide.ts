@@ -23,10 +23,12 @@ export function decide(before: Timers | null, seen: Observation): readonly [Time
 function track(
   before: Timers | null,
   services: readonly Service[],
-  { head, reports, nowMs }: Observation,
+  { head, connected, reports, nowMs }: Observation,
 ): Pick<Timers, 'active' | 'silent' | 'progress'> {
   const queued = new Set(services.flatMap((service) => service.queued.map(({ instance }) => instance)));
-  let hasProgressed = before?.progress.sequence !== head.sequence;
+  // A queue moves while permits are used in time, also for a write or another rollout.
+  const isQueueMoving = queued.size > 0 && connected.some(({ condition }) => condition?.state === 'switching');
+  let hasProgressed = isQueueMoving || before?.progress.sequence !== head.sequence;
   const active = new Map<string, Tracked>();
   const silent = new Set<string>();
   for (const { instance } of services.flatMap((service) => service.active)) {

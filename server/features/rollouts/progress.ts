@@ -205,7 +205,12 @@ export function progress(services: readonly Service[], timers: Timers, seen: Obs
   // Whoever has the permits takes no part in this rollout, or is a client that names no process.
   const queued = services.flatMap((service) => service.queued);
   if (queued.length > 0)
-    return blocked(`${firstOf(queued[0]?.name, queued.length)} got no restart permit within ${head.plan.timeout}`, 0, timers, seen);
+    return blocked(
+      `${firstOf(queued[0]?.name, queued.length)} got no restart permit within ${head.plan.timeout}; "confman rollout status" names who is in the way`,
+      0,
+      timers,
+      seen,
+    );
   if (timers.active.size === 0) return withoutInstances(seen);
   return isBaked(timers, seen) ? afterBake(standings, timers, seen) : null;
 }
