@@ -20,15 +20,18 @@ export function decide(before: Timers | null, seen: Observation): readonly [Time
   return [timers, failed ?? (seen.head.state === 'running' ? progress(services, timers, seen) : null)];
 }
 
+/** A queue moves while permits are used in time, also for a write or another rollout. */
+function isQueueMoving(queued: ReadonlySet<string>, connected: Observation['connected']): boolean {
+  return queued.size > 0 && connected.some(({ condition }) => condition?.state === 'switching');
+}
+
 function track(
   before: Timers | null,
   services: readonly Service[],
   { head, connected, reports, nowMs }: Observation,
 ): Pick<Timers, 'active' | 'silent' | 'progress'> {
   const queued = new Set(services.flatMap((service) => service.queued.map(({ instance }) => instance)));
-  // A queue moves while permits are used in time, also for a write or another rollout.
-  const isQueueMoving = queued.size > 0 && connected.some(({ condition }) => condition?.state === 'switching');
-  let hasProgressed = isQueueMoving || before?.progress.sequence !== head.sequence;
+  let hasProgressed = isQueueMoving(queued, connected) || before?.progress.sequence !== head.sequence;
   const active = new Map<string, Tracked>();
   const silent = new Set<string>();
   for (const { instance } of services.flatMap((service) => service.active)) {
