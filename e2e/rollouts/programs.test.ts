@@ -148,7 +148,11 @@ test.concurrent('a program without a health check is replaced once if it shuts d
     await fleet.until(({ counts }) => counts.accepted === 1 && counts.left === left);
     await fleet.stop(fleet.starts.lastIndexOf('good better'));
   }
-  expect([await fleet.until(), fleet.starts]).toMatchObject([{ state: 'paused', cause: 'left' }, ['good better', 'good better', 'good']]);
+  // The replacement is whichever has connected last.
+  expect([await fleet.until(), fleet.starts.toSorted()]).toMatchObject([
+    { state: 'paused', cause: 'left' },
+    ['good', 'good better', 'good better'],
+  ]);
 });
 
 test.concurrent('SIGKILL for the first instance during a bake of 1 s rolls back', async ({ expect, onTestFinished }) => {
