@@ -11,8 +11,6 @@ import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import type { FirstFailure } from '../../shell/reads/read-state.ts';
 import { readState } from '../../shell/reads/read-state.ts';
 import { useMay } from '../../shell/permissions.ts';
-import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
-import { EmptyState } from '../../ui/empty-state.tsx';
 import { formatNumber, pluralize } from '../../ui/format.ts';
 import type { EntriesTableProps, Selection } from './entries-table.tsx';
 import { EntriesTable, EntriesTableSkeleton } from './entries-table.tsx';
@@ -43,6 +41,8 @@ import { usePolicies } from '../../policies/environment.tsx';
 import { lazyPart } from '../../ui/lazy-part.ts';
 
 const LinksBar = lazyPart(async () => (await import('../../inheritance/reach.tsx')).LinksBar);
+const NoEntries = lazyPart(async () => (await import('./no-entries.tsx')).NoEntries);
+const MissingNamespace = lazyPart(async () => (await import('./no-entries.tsx')).MissingNamespace);
 
 export interface NamespacePageProps {
   readonly namespace: string;
@@ -145,7 +145,9 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
           onClear={() => change({ filter: '' })}
         />
       ) : missing ? (
-        <MissingNamespace namespace={namespace} />
+        <Suspense>
+          <MissingNamespace namespace={namespace} />
+        </Suspense>
       ) : state.failure === null ? (
         <EntriesTableSkeleton />
       ) : null}
@@ -234,27 +236,10 @@ function Entries(props: EntriesProps): ReactElement {
       />
     );
   }
-  if (filter !== '') {
-    return (
-      <EmptyState title={`No key matches “${filter}”.`} lead="">
-        <div className="flex flex-wrap justify-center gap-2">
-          <Button onClick={onClear}>Clear the filter</Button>
-          <Link href={paths.search(filter)} className={buttonStyle()}>
-            Search values in all namespaces
-          </Link>
-        </div>
-      </EmptyState>
-    );
-  }
   return (
-    <EmptyState title="No entries yet" lead="An entry is a key with a value: text, JSON, YAML, a number or a boolean.">
-      {writes ? (
-        <div className="flex flex-wrap justify-center gap-2">
-          <NewEntryLink namespace={namespace} />
-          <Button onClick={onImport}>Import</Button>
-        </div>
-      ) : null}
-    </EmptyState>
+    <Suspense>
+      <NoEntries filter={filter} newEntry={writes ? <NewEntryLink namespace={namespace} /> : null} onImport={onImport} onClear={onClear} />
+    </Suspense>
   );
 }
 
@@ -264,25 +249,6 @@ function NewEntryLink({ namespace }: { readonly namespace: string }): ReactEleme
       <Plus aria-hidden />
       New entry
     </Link>
-  );
-}
-
-function MissingNamespace({ namespace }: { readonly namespace: string }): ReactElement {
-  const router = useRouter();
-  // The server redirects a service's path too, unless its node was behind.
-  const isService = useNamespaceNames()?.some((name) => name.startsWith(`${namespace}/`)) === true;
-  useEffect(() => {
-    if (isService) router.replace(paths.service(namespace));
-  }, [isService, router, namespace]);
-  return (
-    <EmptyState
-      title="Namespace not found"
-      lead={`${namespace} does not exist. It may have been deleted. Creating an entry in it creates the namespace, too.`}
-    >
-      <Link href={paths.home} className={buttonStyle()}>
-        Back to configuration
-      </Link>
-    </EmptyState>
   );
 }
 

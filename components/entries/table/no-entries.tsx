@@ -1,0 +1,63 @@
+'use client';
+
+import { useRouter } from 'next/navigation';
+import type { ReactElement, ReactNode } from 'react';
+import { useEffect } from 'react';
+import { paths } from '../../shell/paths.ts';
+import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
+import { Button, buttonStyle } from '../../ui/button.tsx';
+import { EmptyState } from '../../ui/empty-state.tsx';
+import { Link } from '../../ui/link.tsx';
+
+export interface NoEntriesProps {
+  readonly filter: string;
+  /** The link to a new entry; null for a user who may not write. */
+  readonly newEntry: ReactNode;
+  readonly onImport: () => void;
+  readonly onClear: () => void;
+}
+
+/** Says why the page of a namespace has no table. */
+export function NoEntries({ filter, newEntry, onImport, onClear }: NoEntriesProps): ReactElement {
+  if (filter !== '') {
+    return (
+      <EmptyState title={`No key matches “${filter}”.`} lead="">
+        <div className="flex flex-wrap justify-center gap-2">
+          <Button onClick={onClear}>Clear the filter</Button>
+          <Link href={paths.search(filter)} className={buttonStyle()}>
+            Search values in all namespaces
+          </Link>
+        </div>
+      </EmptyState>
+    );
+  }
+  return (
+    <EmptyState title="No entries yet" lead="An entry is a key with a value: text, JSON, YAML, a number or a boolean.">
+      {newEntry !== null ? (
+        <div className="flex flex-wrap justify-center gap-2">
+          {newEntry}
+          <Button onClick={onImport}>Import</Button>
+        </div>
+      ) : null}
+    </EmptyState>
+  );
+}
+
+export function MissingNamespace({ namespace }: { readonly namespace: string }): ReactElement {
+  const router = useRouter();
+  // The server redirects a service's path too, unless its node was behind.
+  const isService = useNamespaceNames()?.some((name) => name.startsWith(`${namespace}/`)) === true;
+  useEffect(() => {
+    if (isService) router.replace(paths.service(namespace));
+  }, [isService, router, namespace]);
+  return (
+    <EmptyState
+      title="Namespace not found"
+      lead={`${namespace} does not exist. It may have been deleted. Creating an entry in it creates the namespace, too.`}
+    >
+      <Link href={paths.home} className={buttonStyle()}>
+        Back to configuration
+      </Link>
+    </EmptyState>
+  );
+}
