@@ -162,10 +162,8 @@ test.concurrent('SIGKILL for the first instance during a bake of 1 s rolls back'
   await fleet.start('better', { bake: '1s' });
   await fleet.until(({ counts }) => counts.accepted === 1);
   await fleet.stop(fleet.starts.indexOf('good better'), 'SIGKILL');
-  expect([await fleet.until(), fleet.starts.toSorted()]).toMatchObject([
-    { state: 'rolled-back', cause: 'silent' },
-    ['good', 'good better'],
-  ]);
+  // On a busy machine the signal may come after the first stage, so the second instance may have the value.
+  expect([await fleet.until(), await fleet.revision()]).toMatchObject([{ state: 'rolled-back', cause: 'silent' }, 1]);
 });
 
 test.concurrent.for([
