@@ -38,6 +38,7 @@ import { useTableView } from './use-table-view.ts';
 import { inKeyOrder } from '../../../lib/contract/inheritance.ts';
 import { type Inherited, InheritedNotices, InheritedProvider, useInheritedIn } from '../../inheritance/inherited.tsx';
 import { usePolicies } from '../../policies/environment.tsx';
+import { useHydrated } from '../../ui/use-hydrated.ts';
 import { lazyPart } from '../../ui/lazy-part.ts';
 
 const LinksBar = lazyPart(async () => (await import('../../inheritance/reach.tsx')).LinksBar);
@@ -219,8 +220,9 @@ interface EntriesProps extends Pick<EntriesTableProps, 'editing' | 'renderAction
 }
 
 /** The table of entries, or the reason why there is none. */
-function Entries(props: EntriesProps): ReactElement {
+function Entries(props: EntriesProps): ReactElement | null {
   const { namespace, entries, filter, view, writes, selection, onView, editing, renderActions, onImport, onMore, onClear } = props;
+  const isHydrated = useHydrated();
   if (entries.length > 0) {
     return (
       <EntriesTable
@@ -236,6 +238,8 @@ function Entries(props: EntriesProps): ReactElement {
       />
     );
   }
+  // Rendered on the server, its buttons would ignore clicks until their code has loaded.
+  if (!isHydrated) return null;
   return (
     <Suspense>
       <NoEntries filter={filter} newEntry={writes ? <NewEntryLink namespace={namespace} /> : null} onImport={onImport} onClear={onClear} />
