@@ -64,10 +64,7 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
   const inherited = useInheritedIn([namespace]);
   const offered = list.data !== undefined && !list.hasNextPage ? inherited.entries : null;
   const all = useMemo(() => withInherited(namespace, loaded, offered), [namespace, loaded, offered]);
-  const entries = useMemo(
-    () => (deferredFilter === '' ? all : all.filter(({ key }) => key.toLowerCase().includes(deferredFilter))),
-    [all, deferredFilter],
-  );
+  const entries = useMemo(() => matching(all, deferredFilter), [all, deferredFilter]);
   const { inherits, sharedWith } = usePolicies().get(namespace) ?? {};
   const state = readState(list, entriesFailure);
   const missing = readState(about, aboutFailure).failure?.code === 'namespace-not-found';
@@ -158,6 +155,10 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
       <VersionLine read={list.data?.pages[0]?.meta} namespaces={[namespace]} />
     </InheritedProvider>
   );
+}
+
+function matching(all: readonly ListedEntry[], filter: string): readonly ListedEntry[] {
+  return filter === '' ? all : all.filter(({ key }) => key.toLowerCase().includes(filter));
 }
 
 function withInherited(namespace: string, own: readonly ListedEntry[], inherited: Inherited['entries'] | null): readonly ListedEntry[] {
