@@ -1,8 +1,14 @@
-import { copyFileSync, existsSync, readdirSync } from 'node:fs';
-import { expect, test } from 'vitest';
+import { copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { expect, onTestFinished, test } from 'vitest';
 import { must } from '../../../lib/kernel/assert.ts';
-import { GENESIS, inTempDir, member } from '../../state/testing/harness.ts';
+import { Database } from '../../sqlite/driver.ts';
+import { copyTo, verifySnapshot } from '../../state/snapshot.ts';
+import { GENESIS, inTempDir, member, put, TestLog, write } from '../../state/testing/harness.ts';
 import { FileStateStorage } from './file-state-storage.ts';
+import { statePath } from './state-pointer.ts';
 
 const NO_COPIES = {
   copy: () => Promise.reject(new Error()),
@@ -43,4 +49,41 @@ test('a snapshot is announced while the file that it replaces can still be opene
     machine.close();
     expect([announced, existsSync(before)]).toEqual([[[2, true]], false]);
   });
+});
+
+/** Leaves what a crash leaves while SQLite switches a copy to WAL mode: the copy, and a rollback journal that records its size. */
+function crashWhileOpening(source: string, path: string): void {
+  const side = `${path}.interrupted`;
+  copyTo(source, side);
+  const sqlite = new Database(side);
+  sqlite.exec('PRAGMA synchronous = OFF; BEGIN; PRAGMA application_id = 1');
+  for (const suffix of ['', '-journal']) copyFileSync(`${side}${suffix}`, `${path}${suffix}`);
+  sqlite.close();
+  rmSync(side);
+}
+
+test.each(['scrub', 'snapshot'])('the rollback journal of an interrupted scrub does not damage the state of the next %s', async (next) => {
+  const dir = mkdtempSync(join(tmpdir(), 'confman-state-'));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const storage = new FileStateStorage(dir, {
+    ...NO_COPIES,
+    copy: (from, to) => Promise.resolve(copyTo(from, to)),
+    verify: (path) => Promise.resolve(verifySnapshot(path)),
+  });
+  const { group } = GENESIS.identity;
+  storage.create(GENESIS.identity, { position: { term: 0, index: 0 }, voters: GENESIS.members, level: 1 });
+  crashWhileOpening(storage.livePath(group), statePath(dir, group, 2));
+
+  let state = must(storage.open(group), 'just created');
+  const leftOver = readdirSync(dir).filter((name) => name.includes('-2.db'));
+  state.machine.apply([new TestLog().command(write('shop', [put('k', 'grown'.repeat(20_000))]))]);
+  const hash = state.machine.hash();
+  if (next === 'scrub') {
+    await storage.switchToFreshCopy(group, { switched: () => undefined, fatal: () => expect.unreachable() });
+  } else {
+    const { applied } = copyTo(storage.livePath(group), join(dir, 'sent'));
+    state = storage.install(group, await storage.stage(group, applied, Readable.from([readFileSync(join(dir, 'sent'))])), state);
+  }
+  expect([state.machine.path, state.machine.hash(), leftOver]).toEqual([statePath(dir, group, 2), hash, []]);
+  state.machine.close();
 });

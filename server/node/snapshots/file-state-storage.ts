@@ -8,6 +8,7 @@ import { open, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { fsyncDir, writeFileDurable } from '../../disk/durable.ts';
+import { removeDatabase, SIDE_SUFFIXES } from '../../state/database-files.ts';
 import { StateCorruptionError, StateFormatError } from '../../state/errors.ts';
 import { confOfMembers } from '../../state/member-info.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
@@ -278,7 +279,7 @@ export class FileStateStorage implements StateStorage {
     if (pointer === null) return;
     this.#generations.set(group, Math.max(pointer.generation, this.#generations.get(group) ?? 0));
     const path = this.#path(group, pointer.generation);
-    for (const suffix of ['-wal', '-shm', '']) if (existsSync(`${path}${suffix}`)) renameSync(`${path}${suffix}`, `${aside}${suffix}`);
+    for (const suffix of [...SIDE_SUFFIXES, '']) if (existsSync(`${path}${suffix}`)) renameSync(`${path}${suffix}`, `${aside}${suffix}`);
     this.#removeOthers(group, null);
     fsyncDir(this.#dir);
   }
@@ -301,7 +302,7 @@ export class FileStateStorage implements StateStorage {
   }
 
   #others(group: string, generation: number | null): readonly string[] {
-    const ours = new RegExp(`^state-${group}-(\\d+)\\.db(-find)?(-wal|-shm)?$`);
+    const ours = new RegExp(`^state-${group}-(\\d+)\\.db(-find)?(${SIDE_SUFFIXES.join('|')})?$`);
     return readdirSync(this.#dir).flatMap((name) => {
       const match = ours.exec(name);
       return match !== null && Number(match[1]) !== generation ? join(this.#dir, name) : [];
@@ -334,9 +335,4 @@ async function* fileChunks(path: string): AsyncIterable<Uint8Array> {
   } finally {
     await file.close();
   }
-}
-
-/** Removes a database file together with its write-ahead log and shared memory. */
-function removeDatabase(path: string): void {
-  for (const suffix of ['', '-wal', '-shm']) rmSync(`${path}${suffix}`, { force: true });
 }

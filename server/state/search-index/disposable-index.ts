@@ -3,8 +3,9 @@
  * are answered without it, and it is begun anew later. Damage of the state itself, which indexing may meet first, is reported by the next
  * question that meets it.
  */
-import { readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { crc32c } from '@node-rs/crc32';
+import { removeDatabase } from '../database-files.ts';
 import { type Connection, connectIndex } from '../database.ts';
 import { type EventFilter, SearchIndex, type IndexProgress } from './search-index.ts';
 
@@ -19,10 +20,6 @@ function systemStart(): number {
   } catch {
     return 0;
   }
-}
-
-function removeIndex(path: string): void {
-  for (const suffix of ['', '-wal', '-shm']) rmSync(`${path}${suffix}`, { recursive: true, force: true });
 }
 
 /**
@@ -42,7 +39,7 @@ function openIndex(state: Connection, path: string): SearchIndex {
   } catch {
     // The file is damaged.
   }
-  removeIndex(path);
+  removeDatabase(path);
   const { sqlite } = connectIndex(path, synchronous);
   sqlite.pragma(`user_version = ${start}`);
   return new SearchIndex(state, sqlite);
@@ -120,7 +117,7 @@ export class DisposableIndex {
     this.#rest = REST_CALLS;
     try {
       this.close();
-      removeIndex(this.#path);
+      removeDatabase(this.#path);
     } catch {
       // What cannot be removed now is removed when the index is begun anew.
     }
