@@ -10,6 +10,14 @@ export interface Setting {
   readonly note?: string | undefined;
 }
 
+/** What the order of settings means to a program that takes the last value of an option. */
+export interface Precedence {
+  /** Identifies the option that a setting sets, once for each kind of program that reads it. */
+  readonly options: (path: readonly string[]) => readonly string[];
+  /** Whether a setting reads a file at its place, which may set any option. */
+  readonly isInclude: (path: readonly string[]) => boolean;
+}
+
 export interface Dialect {
   /** The program, for messages. */
   readonly title: string;
@@ -19,6 +27,7 @@ export interface Dialect {
   readonly repeats: (name: string) => 'always' | 'may' | 'never';
   /** Divides the segments of a key into section, subsection and name. */
   readonly divide: (segments: readonly string[], separator: string) => readonly string[];
+  readonly precedence?: Precedence;
   /** Ways to write an assignment, best first. The writer takes the first one that `read` gives back. */
   readonly spellings: (name: string, value: string | boolean) => readonly string[];
 }

@@ -57,6 +57,11 @@ export const GIT: Dialect = {
   read,
   repeats: () => 'may',
   divide: aroundSubsection,
+  precedence: {
+    // Only a subsection is case-sensitive.
+    options: (path) => [path.map((part, at) => (at === 1 && path.length === 3 ? part : part.toLowerCase())).join('.')],
+    isInclude: ([section = '']) => /^include(?:if)?$/i.test(section),
+  },
   spellings: (name, value) => {
     const quoted = inQuotes(String(value)).replaceAll('\n', '\\n').replaceAll('\t', '\\t');
     return [assignment(name, quoted.slice(1, -1)), assignment(name, quoted)];

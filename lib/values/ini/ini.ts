@@ -6,6 +6,7 @@ import { COMMON } from './common.ts';
 import { inQuotes } from './dialect.ts';
 import { GIT } from './git.ts';
 import { INCLUDE, MYSQL } from './mysql.ts';
+import { inSections, noteReordering } from './order.ts';
 import { PHP } from './php.ts';
 import { PYTHON } from './python.ts';
 import type { OnNote, ParsedEntry } from '../entry.ts';
@@ -27,6 +28,7 @@ export function readIni(text: string, shape: Shape, onNote?: OnNote): readonly P
   const settings = read.map((setting) => withAmbiguity(setting, dialect, separator));
   const keyOf = ({ path }: Setting): string => path.join(separator);
   const groups = groupBy(settings, keyOf);
+  if (dialect.precedence !== undefined && onNote !== undefined) noteReordering(groups, dialect.precedence, onNote);
   return settings.flatMap((setting): readonly ParsedEntry[] => {
     const { value, line, note, path } = setting;
     const key = keyOf(setting);
@@ -87,7 +89,7 @@ function withDifferences(settings: readonly Setting[], text: string, onNote?: On
   });
 }
 
-/** Writes entries by sections. Includes come last, so that their files override the others. @throws Error naming a key that cannot be written */
+/** Writes entries by sections. @throws Error naming a key that cannot be written */
 export function writeIni(entries: readonly ParsedEntry[], shape: Shape): string {
   const dialect = dialectOf(shape, entries.map(({ key }) => key).join('\n'));
   const separator = shape.separator ?? '/';
@@ -100,13 +102,11 @@ export function writeIni(entries: readonly ParsedEntry[], shape: Shape): string 
       if (line !== undefined) return `${line}\n`;
       throw new Error(`${entry.key}: ${dialect.title} cannot hold this ${isWritable(dialect, header, path) ? 'value' : 'key'}`);
     });
-    return { header, text: lines.join(''), place: INCLUDE.test(entry.key) ? 2 : header === '' ? 0 : 1 };
+    return { path, header, text: lines.join('') };
   });
-  const sections = groupBy(
-    written.toSorted((a, b) => a.place - b.place),
-    ({ header }) => header,
-  );
-  return Array.from(sections, ([header, members]) => header + members.map(({ text }) => text).join('')).join('\n');
+  return inSections(written)
+    .map((members) => (members[0]?.header ?? '') + members.map(({ text }) => text).join(''))
+    .join('\n');
 }
 
 /** Returns the values of an entry's lines: several for a list, if the dialect repeats the name. */

@@ -33,11 +33,21 @@ function valueOf(text: string): string {
   return text.replace(/^(["'])(.*)\1$/s, '$2').replaceAll(/\\([ntrbs"'\\])/g, (_, letter: string) => ESCAPED[letter] ?? letter);
 }
 
+const SERVER_GROUP = /^(?:mysqld(?!ump)|server|galera|embedded|mariadbd?(?:-\d|-safe|_|$))/i;
+
+/** A program reads several groups, and an option has several spellings. */
+function optionsOf([group = '', name = '']: readonly string[]): readonly string[] {
+  const option = name.replaceAll('_', '-').replace(/^(?:(?:loose|skip|disable|enable)-)+/, '');
+  const programs = /^client-server$/i.test(group) ? ['client', 'server'] : [SERVER_GROUP.test(group) ? 'server' : 'client'];
+  return programs.map((program) => `${program} ${option}`);
+}
+
 export const MYSQL: Dialect = {
   title: 'MySQL',
   read,
   repeats: () => 'may',
   divide: afterSection,
+  precedence: { options: optionsOf, isInclude: (path) => path.length === 1 },
   spellings: (name, value) => {
     if (value === true) return [name];
     if (INCLUDE.test(name)) return [`${name} ${value}`];

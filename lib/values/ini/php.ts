@@ -62,11 +62,20 @@ function divide(segments: readonly string[], separator: string): readonly string
   return isDirectory ? [segments.slice(0, -1).join(separator), ...segments.slice(-1)] : afterSection(segments, separator);
 }
 
+const LIST_NAME = /^(?:zend_)?extension$|\[\]$/;
+
+/** PHP ignores sections, except those for a directory or a host. */
+function optionsOf(path: readonly string[]): readonly string[] {
+  const name = path.at(-1) ?? '';
+  return LIST_NAME.test(name) || /^(?:PATH|HOST)=/i.test(path[0] ?? '') ? [] : [name];
+}
+
 export const PHP: Dialect = {
   title: 'PHP',
   read,
-  repeats: (name) => (/^(?:zend_)?extension$|\[\]$/.test(name) ? 'always' : 'never'),
+  repeats: (name) => (LIST_NAME.test(name) ? 'always' : 'never'),
   divide,
+  precedence: { options: optionsOf, isInclude: () => false },
   spellings: (name, value) => {
     if (typeof value === 'boolean') return [assignment(name, value ? 'On' : 'Off')];
     const isBare = /^(?:-?\d+(?:\.\d+)?[KMG]?)?$/i.test(value) || isExpression(value);

@@ -120,6 +120,25 @@ export const gitConfig = parser('git', (program, files, cwd) =>
   }),
 );
 
+/** Returns the value that wins for each name. A text may include the file `included`, which sets `user.name` and `core.name`. */
+export const gitValues = parser('git', (program, files, cwd) => {
+  writeFileSync(join(cwd, 'included'), '[user]\nname = 0\n[core]\nname = 0\n');
+  return files.map((file) => {
+    const listed = execFileSync(program, ['config', '--file', file, '--includes', '--list'], { cwd, encoding: 'utf8' });
+    return Object.fromEntries(Array.from(listed.matchAll(/^(.+)=(.*)$/gm), ([, name = '', value]) => [name, value]));
+  });
+});
+
+/** Returns the last argument that a server gets for the options `a-b` and `c`. A text may include the file `included`, which sets both. */
+export const mysqlArguments = parser('mysql', (program, files, cwd) => {
+  writeFileSync(join(cwd, 'included'), '[mysqld]\na-b = 0\nc = 0\n');
+  return files.map((file) => {
+    const args = [`--defaults-file=${join(cwd, file)}`, 'mysqld', 'server', 'mariadb'];
+    const listed = execFileSync(program, args, { cwd, encoding: 'utf8' }).replaceAll('_', '-');
+    return Object.fromEntries(Array.from(listed.matchAll(/^--(?:loose-|skip-)?(a-b|c)\b.*/gm), ([whole, name = '']) => [name, whole]));
+  });
+});
+
 /** Reads the section `s`. No value may contain a line that begins with `--`. */
 export const mysqlOptions = parser('mysql', (program, files, cwd) =>
   files.map((file) => {
