@@ -42,6 +42,8 @@ const DOCUMENT_MARK = 'confman';
 const FORM = 1;
 
 const OLD_LINE_BREAK = 'parsers of YAML 1.1 read U+0085, U+2028 and U+2029 as line breaks: write them as escapes in double quotes';
+const AS_CONSUL =
+  'this list is read as an export of Consul, so its values are decoded from base64: if they are plain, write a map of keys to values';
 const NO_MAP: Parsed = { kind: 'fault', message: 'it must be a map of keys to values, or what an export has written' };
 
 /** Returns the format that a file name suggests; null if it suggests none. */
@@ -129,12 +131,12 @@ async function parseText(format: ImportFormat, text: string, shape: Shape, onNot
         profiles === undefined ? readProperties(text, onNote) : mergeProfiles(propertiesDocuments(text, onNote), profiles, onNote),
       );
     case 'json':
-      return parseJson(text, shape);
+      return parseJson(text, shape, onNote);
     case 'yaml': {
       const offset = text.search(/[\u0085\u2028\u2029]/);
       if (offset >= 0) onNote({ line: faultAt(text, offset, '').line, text: OLD_LINE_BREAK });
-      if (profiles === undefined) return parseYaml(text, shape);
-      const documents = (await import('./yaml-entries.ts')).yamlDocuments(text, SPRING_SHAPE);
+      if (profiles === undefined) return parseYaml(text, shape, onNote);
+      const documents = (await import('./yaml-entries.ts')).yamlDocuments(text, { ...SPRING_SHAPE, springProfiles: profiles });
       if (documents === null) return NO_MAP;
       return isFault(documents) ? faultOf(documents) : attempt(() => mergeProfiles(documents, profiles, onNote));
     }
@@ -166,18 +168,18 @@ function attempt(read: () => readonly ParsedEntry[]): Parsed {
   }
 }
 
-async function parseJson(source: string, shape: Shape): Promise<Parsed> {
+async function parseJson(source: string, shape: Shape, onNote: OnNote): Promise<Parsed> {
   const text = plainFault('json', source) === null ? source : withoutComments(source);
   const fault = plainFault('json', text);
   if (fault !== null) return faultOf(fault);
   const content: unknown = JSON.parse(text);
-  const known = fromExport(content) ?? (await fromAnswer(content, text));
+  const known = fromExport(content) ?? (await fromAnswer(content, text, onNote));
   if (known !== null) return known;
   const entries = jsonEntries(text, shape);
   return entries === null ? NO_MAP : { kind: 'entries', entries };
 }
 
-async function parseYaml(text: string, shape: Shape): Promise<Parsed> {
+async function parseYaml(text: string, shape: Shape, onNote: OnNote): Promise<Parsed> {
   const { yamlData, yamlEntries } = await import('./yaml-entries.ts');
   const entries = yamlEntries(text, shape);
   if (entries === null) return NO_MAP;
@@ -190,15 +192,18 @@ async function parseYaml(text: string, shape: Shape): Promise<Parsed> {
   if (isFault(entries)) return faultOf(entries);
   const keys = new Set(entries.map(({ key }) => key));
   const content = keys.has(DOCUMENT_MARK) || keys.has('apiVersion') ? yamlData(text) : null;
-  return fromExport(content) ?? (await fromAnswer(content, text)) ?? { kind: 'entries', entries };
+  return fromExport(content) ?? (await fromAnswer(content, text, onNote)) ?? { kind: 'entries', entries };
 }
 
 /** Parses the answer of another system, each setting with its path; null if the content is not one. */
-async function fromAnswer(content: unknown, text: string): Promise<Parsed | null> {
+async function fromAnswer(content: unknown, text: string, onNote: OnNote): Promise<Parsed | null> {
   if (typeof content !== 'object' || content === null) return null;
   const { readAnswer } = await import('./importers/api-output.ts');
   const answer = readAnswer(content, text);
-  return answer === null ? null : entriesOf(answer.found);
+  if (answer === null) return null;
+  // Secret managers export lists of the same shape, with plain values.
+  if (answer.system === 'Consul') onNote({ text: AS_CONSUL });
+  return entriesOf(answer.found);
 }
 
 /** Returns what a reader finds; null if it cannot read the text. */

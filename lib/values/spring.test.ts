@@ -41,6 +41,11 @@ test('a later document replaces whole lists, and names in any spelling', async (
   expect(await read('yaml', text, 'default')).toEqual(['a.kept=1', 'a.hosts[0]=z', 'a.maxSize=2', 'a.ports=2,3']);
 });
 
+test('an empty list and null are the empty text, and an empty map sets nothing', async () => {
+  const text = 'hosts: [x, y]\nkept: 1\n---\nhosts: &none [ ]\nports: *none\nkept: {}\na: {b: {}, c: null, d: "[]"}\n';
+  expect(await read('yaml', text, 'default')).toEqual(['kept=1', 'hosts=', 'ports=', 'a.c=', 'a.d=[]']);
+});
+
 test('a document for a cloud platform and an unknown profile get notes', async () => {
   expect(await read('yaml', 'a: 1\n---\nspring.config.activate.on-cloud-platform: kubernetes\na: 2\n', 'prd')).toEqual([
     'a=1',

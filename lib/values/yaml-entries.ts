@@ -122,11 +122,12 @@ class Reader {
           if (fault !== null) return fault;
           continue;
         }
-        const value = this.#value(node);
+        const value = shape.springProfiles === undefined ? this.#value(node) : this.#springValue(node);
+        if (value === null) continue;
         this.#copied += value.value.length;
         this.#count += 1;
         // Strings and null state no type, so that a typo cannot turn a number into text.
-        const explicitType = isCollection(node) || value.type === 'number' || value.type === 'boolean';
+        const explicitType = (isCollection(node) && value.type === 'yaml') || value.type === 'number' || value.type === 'boolean';
         entries.push({ key, ...value, explicitType, line: this.#lineAt(offset) });
       }
       return null;
@@ -175,6 +176,13 @@ class Reader {
     const key = this.#resolved(node);
     if (!isScalar(key)) return '';
     return typeof key.value === 'string' ? key.value : (key.source ?? '');
+  }
+
+  /** Spring flattens an empty list and null to the empty text, and an empty map to nothing. */
+  #springValue(node: Node | null): Omit<ParsedEntry, 'key'> | null {
+    if (isCollection(node) && node.items.length === 0) return isMap(node) ? null : { value: '', type: 'text' };
+    const value = this.#value(node);
+    return value.isNull === true ? { ...value, value: '' } : value;
   }
 
   #value(value: Node | null): Omit<ParsedEntry, 'key'> {
