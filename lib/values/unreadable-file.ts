@@ -1,4 +1,5 @@
 /** Recognizes files that stand in for configuration, because a step of a pipeline has not run. Their content would replace real values. */
+import type { Entry } from '../contract/model.ts';
 
 const ENCRYPTED: readonly (readonly [tool: string, ...marks: RegExp[]])[] = [
   ['SOPS', /\b(?:sops_)?mac"?\s*[:=]\s*["']?ENC\[AES256_GCM,/],
@@ -13,4 +14,13 @@ export function unreadableFile(text: string): string | null {
   if (text.startsWith('version https://git-lfs.github.com/spec/')) return 'it is only a pointer of Git LFS: run "git lfs pull" first';
   const [tool] = ENCRYPTED.find(([, ...marks]) => marks.every((mark) => mark.test(text))) ?? [];
   return tool === undefined ? null : `it is still encrypted with ${tool}: decrypt it first, or store it as it is with "confman put"`;
+}
+
+/**
+ * The same for a file that is imported over an entry. One that holds an encrypted file already does so on purpose, and so may a new one.
+ *
+ * @param isStrict whether the file is refused for a new entry too
+ */
+export function unreadableOver(before: Pick<Entry, 'value'> | null, text: string, isStrict = false): string | null {
+  return (before === null ? isStrict : unreadableFile(before.value ?? '') === null) ? unreadableFile(text) : null;
 }

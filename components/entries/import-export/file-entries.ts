@@ -1,7 +1,11 @@
+import type { ImportRow } from '../../../lib/changes/plan-import.ts';
+import { planImport } from '../../../lib/changes/plan-import.ts';
+import type { Entry } from '../../../lib/contract/model.ts';
 import { decodeText } from '../../../lib/values/decode-text.ts';
 import type { ParsedEntry } from '../../../lib/values/entry.ts';
 import { isLeftOut, typeOfFile, valueOfFile } from '../../../lib/values/file-type.ts';
 import { entryOfPath, MANIFEST_NAME, parseManifest } from '../../../lib/values/manifest.ts';
+import { unreadableOver } from '../../../lib/values/unreadable-file.ts';
 import { checkValue } from '../../ui/editor/check-value.ts';
 
 /** A file that was selected or dropped. */
@@ -37,6 +41,20 @@ export async function fileEntries(files: readonly TextFile[]): Promise<readonly 
     entries.push({ key, value: valueOfFile(type, text), type, explicitType: stated !== null, description });
   }
   return entries;
+}
+
+/** Plans the entries of files, and refuses encrypted files and pointers that would replace a real value. */
+export async function planFiles(
+  entries: readonly ParsedEntry[],
+  own: readonly Entry[],
+  inherited: readonly Entry[] = [],
+): Promise<readonly ImportRow[]> {
+  const current = new Map([...inherited, ...own].map((entry) => [entry.key, entry]));
+  const checked = entries.map((entry) => ({
+    ...entry,
+    fault: entry.fault ?? unreadableOver(current.get(entry.key) ?? null, entry.value) ?? undefined,
+  }));
+  return planImport(checked, own, {}, inherited);
 }
 
 /** Converts the settings in an archive to entries, whose keys are their whole paths. */

@@ -1,6 +1,7 @@
 import { strToU8, zipSync } from 'fflate';
 import { expect, test } from 'vitest';
-import { fileEntries, readTextFile } from './file-entries.ts';
+import type { Entry } from '../../../lib/contract/model.ts';
+import { fileEntries, planFiles, readTextFile } from './file-entries.ts';
 
 test('files become entries of the type that their content has', async () => {
   expect(
@@ -36,6 +37,19 @@ test('a folder that the command line has exported comes back with its keys and t
   ).toMatchObject([
     { key: 'db/url', value: 'postgres://db', type: 'text' },
     { key: 'sub/pool', value: '5', type: 'number' },
+  ]);
+});
+
+test('an encrypted file or a pointer replaces no own or inherited value, unless that is encrypted too', async () => {
+  const [vault, pointer] = ['$ANSIBLE_VAULT;1.1;AES256\n', 'version https://git-lfs.github.com/spec/v1\n'];
+  const entry = (key: string, value: string): Entry => ({ key, value, type: 'text' }) as Entry;
+  const files = Object.entries({ own: vault, inherited: pointer, sealed: `${vault}2`, new: vault }).map(([path, text]) => ({ path, text }));
+  const plan = await planFiles(await fileEntries(files), [entry('own', 'a'), entry('sealed', `${vault}1`)], [entry('inherited', 'b')]);
+  expect(plan).toMatchObject([
+    { kind: 'refused', reason: expect.stringContaining('still encrypted') as string },
+    { kind: 'refused', reason: expect.stringContaining('Git LFS') as string },
+    { kind: 'changed' },
+    { kind: 'added' },
   ]);
 });
 

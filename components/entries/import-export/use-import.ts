@@ -5,7 +5,7 @@ import { formatNumber } from '../../ui/format.ts';
 import { shapeOf } from './import-shape.tsx';
 import type { ImportSource } from './import-source.tsx';
 import { emptySource, SOURCE_MIB_MAX } from './import-source.tsx';
-import { fileEntries } from './file-entries.ts';
+import { fileEntries, planFiles } from './file-entries.ts';
 import { documentFault, parseDocument } from './parse-import.ts';
 import { ConfmanError } from '../../../lib/client/errors.ts';
 import type { DocumentNote } from '../../../lib/values/entry.ts';
@@ -63,7 +63,9 @@ export function useImport(namespace: string | null): Importing {
         return;
       }
       const [own, inherited] = await existing(signal);
-      const plan = await planImport(parsed.entries, own, { inferTypes: from.inferTypes && from.kind === 'document' }, inherited);
+      const plan = await (from.kind === 'files'
+        ? planFiles(parsed.entries, own, inherited)
+        : planImport(parsed.entries, own, { inferTypes: from.inferTypes }, inherited));
       if (!signal.aborted) setResult({ plan, fault: null, notes: parsed.notes });
     } catch (error) {
       if (signal.aborted) return;

@@ -4,7 +4,7 @@ import { formatOfExport } from '../../../lib/values/documents.ts';
 import { typeOfFile, typeOfName } from '../../../lib/values/file-type.ts';
 import { planEntry } from '../../../lib/changes/plan-import.ts';
 import { valueFault } from '../../../lib/values/value-fault.ts';
-import { unreadableFile } from '../../../lib/values/unreadable-file.ts';
+import { unreadableOver } from '../../../lib/values/unreadable-file.ts';
 import { CONFLICT, conflictLine } from '../../../lib/values/whole-file.ts';
 import { COMMAND } from '../../config/command-name.ts';
 import { flagOption, listOption } from '../arguments.ts';
@@ -195,11 +195,6 @@ export async function readNamespace(connection: Connection, namespace: string, r
     if (isConfmanError(error, 'namespace-not-found')) return new Map();
     throw error;
   }
-}
-
-/** An entry that holds an encrypted file already does so on purpose, and so may a new one that `import` creates. */
-function unreadableOver(before: Pick<Entry, 'value'> | null, value: string, isStrict = false): string | null {
-  return (before === null ? isStrict : unreadableFile(before.value ?? '') === null) ? unreadableFile(value) : null;
 }
 
 async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, options: PlanOptions, replacedBy: ReplacedBy): Promise<void> {
