@@ -34,7 +34,10 @@ async function secured(authority: TestAuthority, flaws?: Parameters<TestAuthorit
 
 test('a node warns before its certificate expires, and keeps it until the replacement is valid', async () => {
   const authority = new TestAuthority();
-  const { node, install, files, env } = await secured(authority, { untilMs: Date.now() + 3 * DAY_MS });
+  const { cluster, node, install, files, env } = await secured(authority, { untilMs: Date.now() + 3 * DAY_MS });
+  const expiry = async (): Promise<number> => cluster.metric(node, 'confman_certificate_expiry_timestamp_seconds{setting="tls-cert"}');
+  const first = await expiry();
+  expect(Math.round((first * 1000 - Date.now()) / DAY_MS)).toBe(3);
   const refusals = (): string => JSON.stringify(node.logged('tls-not-reloaded'));
   const warned = { code: 0, out: expect.stringContaining('tls-cert of n1 expires') as string };
   expect(await confman(['status', '--check'], env)).toMatchObject(warned);
@@ -49,10 +52,12 @@ test('a node warns before its certificate expires, and keeps it until the replac
   install(authority.issue('n1', { otherHost: true }));
   await until('the one for another host is refused', () => refusals().includes('127.0.0.1'));
   expect([node.logged('tls-reloaded'), await confman(['status', '--check'], env)]).toMatchObject([[], warned]);
+  expect(await expiry()).toBe(first);
 
   install(authority.issue('n1'));
   await until('the warning ends', async () => !(await confman(['status'], env)).out.includes('expires'));
   expect(node.logged('tls-reloaded')).not.toEqual([]);
+  expect(await expiry()).toBeGreaterThan(first);
 });
 
 test('a running client says why it cannot verify a node, and recovers when its CA file is replaced', async () => {

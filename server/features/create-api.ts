@@ -18,7 +18,7 @@ import { sessionLineage } from '../auth/session-lineage.ts';
 import { SignInLimit } from '../auth/sign-in-limit.ts';
 import { SignInBuffer } from '../auth/sign-in-buffer.ts';
 import type { Engine } from '../engine/types.ts';
-import { ApiMetrics, type MetricSources } from '../metrics/api-metrics.ts';
+import { ApiMetrics } from '../metrics/api-metrics.ts';
 import { createRouting } from '../services/routing/routing.ts';
 import { SYSTEM_SOURCES } from '../services/settings.ts';
 import type { Sources } from '../services/settings.ts';
@@ -74,8 +74,6 @@ export interface ApiOptions {
   readonly valueThread?: ValueThread | null | undefined;
   /** Whether to drive the cluster's moves while this node leads it. Only one thread of a node may do so. */
   readonly runsJobs?: boolean | undefined;
-  /** Tells when the certificates of this node run out. */
-  readonly certificateExpiries?: MetricSources['certificateExpiries'] | undefined;
 }
 
 /** Interval at which uses of API keys and sign-ins are written to the state. */
@@ -205,7 +203,7 @@ function runtimeOf(
     joinLimit: new SignInLimit(),
     statuses: new StatusFeed(engine, sources.tickMs),
     readers,
-    metrics: metricsOf(options, services, pathWaits),
+    metrics: metricsOf(services, pathWaits),
     headers,
     logger: options.logger,
     relayed: new Map(),
@@ -228,7 +226,7 @@ function nodeMethodsOf({ instances, lateCredentials, restarts }: RolloutServices
   ]);
 }
 
-function metricsOf({ certificateExpiries }: ApiOptions, services: RolloutServices, pathWaits: PathWaits): ApiMetrics {
+function metricsOf(services: RolloutServices, pathWaits: PathWaits): ApiMetrics {
   return new ApiMetrics({
     waiters: () => services.waits.count,
     blockingQueries: () => pathWaits.count,
@@ -236,7 +234,6 @@ function metricsOf({ certificateExpiries }: ApiOptions, services: RolloutService
     restarts: () => services.restarts.totals(),
     readCache: () => services.replicas.cacheUsage(),
     belowFloor: () => services.replicas.acceptedBelowFloor,
-    certificateExpiries: certificateExpiries ?? (() => new Map()),
   });
 }
 

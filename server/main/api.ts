@@ -4,7 +4,6 @@ import type { NodeSettings } from '../config/node-settings.ts';
 import type { Engine } from '../engine/types.ts';
 import { createApi } from '../features/create-api.ts';
 import type { ApiSettings } from '../http/runtime.ts';
-import { certificateExpiries } from './certificate-expiries.ts';
 import { connectionsWithin, openFilesMax, streamsWithin } from './open-files.ts';
 
 const SESSION_MS = 12 * 3600 * 1000;
@@ -56,7 +55,6 @@ export function nodeApi(
     logger,
     version,
     runsJobs,
-    certificateExpiries: () => certificateExpiries(settings),
     valueThread: { url: new URL('./value-thread.mjs', import.meta.url) },
   });
 }

@@ -1,6 +1,7 @@
 /** Warns about the certificates that a node uses, which may differ from those in its files. */
 import { X509Certificate } from 'node:crypto';
 import type { Reason } from '../../lib/contract/cluster.ts';
+import type { MetricSample } from '../engine/types.ts';
 import type { Logger } from '../node/runtime.ts';
 
 const WARNING_MS = 14 * 86_400_000;
@@ -38,6 +39,17 @@ export class CertificateWatch {
         help: 'Replace its certificate and key files. No restart is needed. If they are replaced already, the log says why they were refused.',
       };
     });
+  }
+
+  metrics(): readonly MetricSample[] {
+    const expiry = {
+      name: 'confman_certificate_expiry_timestamp_seconds',
+      type: 'gauge',
+      help: 'Expiry of the certificate in use, in seconds since 1970.',
+    } as const;
+    return [...this.#validities].flatMap(([setting, { toMs }]): MetricSample | [] =>
+      Number.isNaN(toMs) ? [] : { ...expiry, labels: { setting }, value: toMs / 1000 },
+    );
   }
 
   #log(): void {

@@ -112,6 +112,7 @@ async function start(): Promise<void> {
     staleAfterMs: settings.electionTimeoutMs,
     waitersMax: settings.waitersMax,
     services: node,
+    certificateMetrics: () => files.certificates.metrics(),
     journal: (group, index) => node.host?.journal(group, index) ?? null,
     backups: backupsOf(data, files, replicasOf(node)),
   });

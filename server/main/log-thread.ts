@@ -82,6 +82,7 @@ async function start(): Promise<void> {
     staleAfterMs: settings.electionTimeoutMs,
     waitersMax: settings.waitersMax,
     services: node,
+    certificateMetrics: () => files.certificates.metrics(),
     journal: (group) => node.journal(group),
     backups: backupsOf(data, files, {
       groups: () => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { TestAuthority } from '../peers/testing/certificates.ts';
 import type { PeerTls } from '../peers/types.ts';
-import { certificateExpiries } from './certificate-expiries.ts';
+import { CertificateWatch } from './certificate-watch.ts';
 import { checkPeerCertificate, PeerCertificates } from './peer-tls.ts';
 
 let dir = '';
@@ -24,12 +24,16 @@ function write(tls: Partial<PeerTls>): void {
 }
 
 /** A node that runs with these certificates, what it has taken over since, and what it has logged. */
-function running(tls: PeerTls): { readonly certificates: PeerCertificates; readonly taken: PeerTls[]; readonly said: string[] } {
+function running(
+  tls: PeerTls,
+  watch?: CertificateWatch,
+): { readonly certificates: PeerCertificates; readonly taken: PeerTls[]; readonly said: string[] } {
   write(tls);
   const [taken, said]: [PeerTls[], string[]] = [[], []];
   const certificates = new PeerCertificates({
     files: filesIn(),
     advertisePeer: '127.0.0.1:1',
+    onUsed: (cert) => watch?.use('peer-tls-cert', cert),
     transport: () => ({ reloadTls: (next) => void taken.push(next) }),
     logger: (_level, event, fields) => void said.push(`${event}: ${String(fields?.['error'])}`),
   });
@@ -63,11 +67,14 @@ test('renewed certificates that other nodes would refuse replace none that they 
 
 test('a node that starts with a certificate that other nodes refuse says so, and takes the next one', async () => {
   const authority = new TestAuthority();
-  const { certificates, taken, said } = running(authority.issue('n1', { expired: true }));
+  const watch = new CertificateWatch('n1', () => undefined);
+  const { certificates, taken, said } = running(authority.issue('n1', { expired: true }), watch);
   await expect(checkPeerCertificate({ peerTls: filesIn(), advertisePeer: '127.0.0.1:1' })).rejects.toThrow(
     'peer-tls-cert: other nodes refuse this certificate as a server: certificate has expired',
   );
-  expect(certificateExpiries({ tls: null, peerTls: filesIn() })).toEqual(new Map([['peer-tls-cert', Date.UTC(2020, 0, 2) / 1_000]]));
+  await certificates.reload();
+  expect(watch.metrics()).toMatchObject([{ labels: { setting: 'peer-tls-cert' }, value: Date.UTC(2020, 0, 2) / 1_000 }]);
+  taken.length = 0;
   const next = authority.issue('n1', { serverOnly: true });
   write(next);
   await certificates.reload();

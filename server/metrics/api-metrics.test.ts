@@ -11,7 +11,6 @@ test('the first answer has the delays of the event loop already, though nothing 
     blockingQueries: none,
     readCache: () => ({ hits: 0, misses: 0, items: 0, bytes: 0, bytesMax: 0 }),
     belowFloor: none,
-    certificateExpiries: () => new Map(),
   }).text([]);
   const [, mean] = /^nodejs_eventloop_lag_mean_seconds (.+)$/m.exec(text) ?? [];
   expect(Number(mean)).toBeGreaterThan(0);

@@ -34,8 +34,6 @@ export interface MetricSources {
   /** The holds of the cluster, and this node's instances by their condition. */
   readonly restarts: () => { readonly holds: number; readonly counts: Readonly<Record<string, number>> };
   readonly belowFloor: () => number;
-  /** When certificates run out, in seconds since 1970, by the setting that names their file. */
-  readonly certificateExpiries: () => ReadonlyMap<string, number>;
 }
 
 export class ApiMetrics {
@@ -120,12 +118,6 @@ export class ApiMetrics {
         type: 'gauge',
         help: 'Blocking queries of the Consul protocol that wait for a change',
         values: [{ value: sources.blockingQueries() }],
-      },
-      {
-        name: 'confman_certificate_expiry_timestamp_seconds',
-        type: 'gauge',
-        help: 'Time at which the certificate in the file of this setting runs out, in seconds since 1970',
-        values: [...sources.certificateExpiries()].map(([setting, value]) => ({ labels: { setting }, value })),
       },
       {
         name: 'confman_tokens_below_floor',

@@ -63,6 +63,16 @@ function input(told: Readonly<Record<string, Told | null>>): StatusInput {
 }
 
 describe('the status of a cluster', () => {
+  test.each([
+    ['certificate-expiring', 'healthy'],
+    ['certificate-expired', 'degraded'],
+  ] as const)('with %s is %s', (code, verdict) => {
+    const all = input({ n1: { leads: true }, n2: {}, n3: {} });
+    const reasons = [{ code, node: 'n2', text: '', help: '' }];
+    const known = new Map(all.known).set('n2', { report: { ...report('n2', {}), reasons }, ageMs: 0, lastContactMs: 0 });
+    expect(assembleStatus({ ...all, known }).cluster).toMatchObject({ verdict, reasons });
+  });
+
   test('is healthy and can lose one when all three answer', () => {
     const status = assembleStatus(input({ n1: { leads: true }, n2: {}, n3: { applied: 7 } }));
     expect(status.cluster).toMatchObject({ verdict: 'healthy', canLose: 1, reasons: [], level: 1 });

@@ -2,7 +2,7 @@
 import type { MemberInfo } from '../../state/member-info.ts';
 import type { MessagePort } from 'node:worker_threads';
 import type { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
-import type { ReadIndexOutcome, RelayAnswer, RelayOutcome, RelayRequest } from '../../engine/types.ts';
+import type { MetricSample, ReadIndexOutcome, RelayAnswer, RelayOutcome, RelayRequest } from '../../engine/types.ts';
 import type { Backups } from '../snapshots/backups.ts';
 import { statusSamples } from '../metrics.ts';
 import type { Logger, Runtime } from '../runtime.ts';
@@ -24,6 +24,7 @@ export interface EngineHostOptions {
   readonly services: NodeServices;
   readonly journal: (group: string, index: number | null) => ReplicaJournal | null;
   readonly backups: Backups;
+  readonly certificateMetrics: () => readonly MetricSample[];
 }
 
 interface Client {
@@ -218,7 +219,11 @@ export class EngineHost {
       case 'metrics':
         return void services
           .status()
-          .then((status) => [...services.metrics(), ...statusSamples(status, this.#options.backups.lastSuccessMs)])
+          .then((status) => [
+            ...services.metrics(),
+            ...this.#options.certificateMetrics(),
+            ...statusSamples(status, this.#options.backups.lastSuccessMs),
+          ])
           .then(answer, failed);
       case 'relay':
         return void services
