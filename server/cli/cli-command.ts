@@ -4,6 +4,9 @@ import { withoutValues } from './hidden-values.ts';
 import { optionHint } from './option-hint.ts';
 import { separateProgram } from './run-arguments.ts';
 
+/** What other tools call our commands. The parser only suggests names with similar letters. */
+const SYNONYMS: ReadonlyMap<string, string> = new Map(Object.entries({ set: 'put', delete: 'rm', del: 'rm', remove: 'rm', list: 'ls' }));
+
 /** Reports the first argument of a group as an unknown command, with the parser's suggestions. Its method for that has no types. */
 export function refuseSubcommand(group: Command): never {
   return (group as Command & { unknownCommand(): never }).unknownCommand();
@@ -28,10 +31,17 @@ export class CliCommand extends Command {
     return group[0] !== this.name() && (words < 0 ? group.length : words) > this.registeredArguments.length;
   }
 
+  #hint(message: string): string | null {
+    if (message.startsWith('error: missing required argument')) return `Usage: ${this.createHelp().commandUsage(this)}`;
+    const [, option] = /^error: unknown option '--([a-z-]+)/.exec(message) ?? [];
+    if (option !== undefined) return optionHint(this, option);
+    const meant = this.parent === null ? SYNONYMS.get(/^error: unknown command '(\w+)'/.exec(message)?.[1] ?? '') : undefined;
+    return meant === undefined ? null : `Did you mean ${meant}?`;
+  }
+
   override error(message: string, options?: ErrorOptions): never {
     if (this.parent !== null && this.#standsInForUnknown()) refuseSubcommand(this.parent);
-    const [, option] = /^error: unknown option '--([a-z-]+)/.exec(message) ?? [];
-    const hint = option === undefined ? null : optionHint(this, option);
+    const hint = this.#hint(message);
     const takesValue = this.registeredArguments.some((argument) => argument.name() === 'value');
     const shown = withoutValues(message, takesValue);
     return super.error(hint === null ? shown : `${shown.split('\n')[0]}\n(${hint})`, options);

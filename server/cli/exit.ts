@@ -68,8 +68,9 @@ export function explain(error: unknown): string {
   for (const detail of error.problem?.errors ?? []) {
     const place =
       detail.line === undefined ? (detail.pointer ?? detail.parameter ?? '') : `line ${detail.line}, column ${detail.column ?? 1}`;
-    const where = [detail.key ?? '', place, detail.valuePointer ?? ''].filter((part) => part !== '').join(', ');
-    if (detail.detail !== error.message) lines.push(`  ${where === '' ? '' : `${where}: `}${detail.detail}`);
+    const where = [detail.key ?? '', place, detail.valuePointer ?? ''].filter((part) => part !== '');
+    const isRepeated = detail.detail === error.message || [...where, detail.detail].every((part) => error.message.includes(part));
+    if (!isRepeated) lines.push(`  ${where.length === 0 ? '' : `${where.join(', ')}: `}${detail.detail}`);
   }
   for (const group of error.problem?.groups ?? []) {
     lines.push(
@@ -85,6 +86,11 @@ export function explain(error: unknown): string {
       '  give an API key with --key, CONFMAN_KEY or CONFMAN_KEY_FILE, or a valid token with --token-file; local users run confman login USERNAME',
     );
   return lines.join('\n');
+}
+
+/** Adds a line to the message of an error, and keeps its exit code. */
+export function withHint(error: unknown, hint: string): CommandError {
+  return new CommandError(`${explain(error)}\n  ${hint}`, exitCodeOf(error), { cause: error });
 }
 
 function tlsHints(message: string): readonly string[] {

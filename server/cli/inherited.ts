@@ -6,6 +6,8 @@ import type { AnswerMeta, ReadOptions } from '../../lib/client/types.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import type { InheritedEntry, InheritedList } from '../../lib/contract/schemas/entries.ts';
 import type { Connection } from './connect.ts';
+import { withHint } from './exit.ts';
+import { printable } from './text-table.ts';
 
 /** The entries that a namespace inherits. Nodes of earlier releases and agents lack the route, and have none. */
 async function inheritedEntries(client: ConfmanClient, namespace: string, options: InheritedOptions): Promise<InheritedList['items']> {
@@ -72,6 +74,21 @@ export async function resolvedEntry(
   read: ReadOptions,
 ): Promise<InheritedEntry | undefined> {
   return (await readLayers(client, namespace, { ...read, key })).entries.at(-1);
+}
+
+/** Throws the error of a command that works on own entries, with the source of a key that is missing because it is inherited. */
+export async function failWithSource(
+  { client, read, output }: Connection,
+  namespace: string,
+  keys: readonly string[],
+  error: unknown,
+): Promise<never> {
+  if (output === 'json' || !isConfmanError(error, 'entry-not-found')) throw error;
+  const options = { ...read, key: keys.length === 1 ? keys[0] : undefined, values: false, retry: false };
+  const { entries } = await readLayers(client, namespace, options).catch(() => ({ entries: [] }));
+  const origins = new Map(entries.map((entry) => [entry.key, entry.namespace]));
+  const key = keys.find((one) => (origins.get(one) ?? namespace) !== namespace);
+  throw key === undefined ? error : withHint(error, `${namespace} inherits ${printable(key)} from ${origins.get(key)}`);
 }
 
 /** The sources that have some keys, for the message after a write. That has succeeded, so this never fails. */

@@ -42,7 +42,9 @@ export async function activate(run: Run, [keyId = '']: readonly string[]): Promi
     await print(io, output, activated, () => `the key ${keyId} is active, version ${activated.version}\n`);
     if (activated.pending.length > 0)
       await io.stderr.write(`confman: these groups have not confirmed, and are retried: ${activated.pending.join(', ')}\n`);
-    if (flagOption(run, 'wait')) await untilIdle(io, connection);
-    else await io.stderr.write(`confman: stored values are rewritten in the background; see ${COMMAND} encryption status --wait\n`);
+    if (flagOption(run, 'wait')) {
+      const idle = await untilIdle(io, connection);
+      await io.stderr.write(`Done: the stored values are encrypted with the key ${idle.activeKeyId}\n`);
+    } else await io.stderr.write(`confman: stored values are rewritten in the background; see ${COMMAND} encryption status --wait\n`);
   });
 }

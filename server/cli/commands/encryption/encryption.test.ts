@@ -84,6 +84,16 @@ test('enabling needs a confirmation, and a rotation needs the key on every node'
   expect(stdout).toMatch(new RegExp(`${old} +in-use`));
 });
 
+test('activate --wait ends by saying that the work is done', async () => {
+  const n = await EncryptionFixture.start();
+  const keyId = idOfKey(OLD_KEY);
+  await cli(n, `encryption activate ${keyId} --yes`);
+  await n.settle();
+  expect((await cli(n, `encryption activate ${keyId} --wait`)).stderr).toContain(
+    `Done: the stored values are encrypted with the key ${keyId}\n`,
+  );
+});
+
 test('purge previews, asks and erases, and no command shows the value as empty', async () => {
   const n = await EncryptionFixture.start();
   await n.write('leaked', 'other', 'leaked', 'safe');

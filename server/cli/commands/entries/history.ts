@@ -1,4 +1,5 @@
 import { keyArgument, namespaceArgument, numberArgument, textOption, versionOption } from '../../arguments.ts';
+import { failWithSource } from '../../inherited.ts';
 import { MASK, type Masked, masked } from '../../masking.ts';
 import { printList } from '../../print-list.ts';
 import { print } from '../../print.ts';
@@ -34,7 +35,7 @@ export async function history(run: Run, [namespaceText, keyText]: readonly strin
         valueCell(revision),
         preview(revision.message, 60),
       ],
-    });
+    }).catch(async (error: unknown) => failWithSource(connection, namespace, [key], error));
   });
 }
 

@@ -1,5 +1,8 @@
+import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { type Resolution, inKeyOrder, resolveLayers } from '../../../../lib/contract/inheritance.ts';
 import type { Entry } from '../../../../lib/contract/model.ts';
+import { COMMAND } from '../../../config/command-name.ts';
+import { withHint } from '../../exit.ts';
 import { hasSources, readLayers } from '../../inherited.ts';
 import { flagOption, namespaceArgument, textOption, warnOfOptions } from '../../arguments.ts';
 import { printList } from '../../print-list.ts';
@@ -9,13 +12,27 @@ import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { RESTRICTED } from '../../restricted.ts';
 
+const NAMED_MAX = 5;
+
 export async function ls(run: Run, [namespaceText]: readonly string[]): Promise<undefined> {
   const namespace = namespaceText === undefined ? null : namespaceArgument(namespaceText);
   if (namespace === null) await warnOfOptions(run, ['values', 'own'], 'without a namespace');
   await withClient(run, async (connection) => {
     if (namespace === null) await listNamespaces(run, connection);
-    else await listEntries(run, connection, namespace);
+    else await listEntries(run, connection, namespace).catch(async (error: unknown) => failWithChildren(connection, namespace, error));
   });
+}
+
+/** Throws an error, with the namespaces below a path that is not one itself. */
+async function failWithChildren({ client, read, output }: Connection, path: string, error: unknown): Promise<never> {
+  if (output === 'json' || !isConfmanError(error, 'namespace-not-found')) throw error;
+  const page = await client.namespaces
+    .list({ ...read, prefix: `${path}/`, limit: NAMED_MAX + 1, retry: false })
+    .page()
+    .catch(() => null);
+  const names = page?.data.items.map(({ namespace }) => namespace) ?? [];
+  const more = names.length > NAMED_MAX ? `, and more: see ${COMMAND} ls --prefix ${path}/` : '';
+  throw names.length === 0 ? error : withHint(error, `below it: ${names.slice(0, NAMED_MAX).join(', ')}${more}`);
 }
 
 async function listNamespaces(run: Run, { client, read, output }: Connection): Promise<void> {

@@ -1,6 +1,6 @@
 import { confirmOption, flagOption, keyArgument, namespaceArgument, textOption, versionOption, warnOfOptions } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
-import { inheritedOrigins } from '../../inherited.ts';
+import { failWithSource, inheritedOrigins } from '../../inherited.ts';
 import { confirm, print } from '../../print.ts';
 import { withClient } from '../../with-client.ts';
 import type { Connection } from '../../connect.ts';
@@ -16,15 +16,10 @@ export async function rm(run: Run, [namespaceText, ...keyTexts]: readonly string
   if (keys.length !== 1 && versionOption(run, 'ifMatch') !== undefined) throw new UsageError('--if-match works only with a single key');
   if (recursive && !isProposing(run)) await warnOfOptions(run, ['message'], 'with --recursive');
   await withClient(run, async (connection) => {
-    if (recursive) await removeNamespace(run, connection, namespace);
-    else if (isProposing(run))
-      await propose(
-        run,
-        connection,
-        namespace,
-        keys.map((key) => ({ op: 'delete', key, ifMatch: versionOption(run, 'ifMatch') })),
-      );
-    else await removeKeys(run, connection, namespace, keys);
+    if (recursive) return removeNamespace(run, connection, namespace);
+    const operations = keys.map((key) => ({ op: 'delete' as const, key, ifMatch: versionOption(run, 'ifMatch') }));
+    const removal = isProposing(run) ? propose(run, connection, namespace, operations) : removeKeys(run, connection, namespace, keys);
+    await removal.catch(async (error: unknown) => failWithSource(connection, namespace, keys, error));
   });
 }
 

@@ -2,12 +2,13 @@
 import { failedOperationOf, isRefusal, sendAccepted, sendBatch, validateOperations } from '../../../../lib/changes/validate-batches.ts';
 import { inBatches } from '../../../../lib/changes/batches.ts';
 import { inWaves } from '../../../../lib/changes/write-order.ts';
-import { confirmOption, textOption } from '../../arguments.ts';
+import { confirmOption, flagOption, textOption } from '../../arguments.ts';
 import { explain } from '../../exit.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { keepsValue, NAMESPACES_AT_ONCE } from '../../plan/plan.ts';
 import { Progress } from '../../progress.ts';
+import { isProposing } from '../change-requests/propose.ts';
 import { refusalsOf } from './plan-errors.ts';
 import { NEEDS } from './validate-locally.ts';
 import { lineFinderIn } from './value-line.ts';
@@ -60,7 +61,8 @@ export async function validatePlan(
     const found = [...(await validateOperations(connection.client, namespace, operations, batchOptions(run, connection, namespace)))];
     const errors = found.filter(([, { code }]) => !mayPropose || (code !== 'review-required' && code !== 'rollout-required'));
     const need = found.some(([, { code }]) => code === 'rollout-required') ? NEEDS.rollout : NEEDS.review;
-    if (errors.length < found.length) notes.push({ path: namespace, text: need });
+    const isMet = need === NEEDS.rollout ? flagOption(run, 'rollout') : isProposing(run);
+    if (errors.length < found.length && !isMet) notes.push({ path: namespace, text: need });
     if (errors.some(([, error]) => isOutdated(error))) outdated.add(namespace);
     else refusals.set(namespace, new Map(errors));
   });

@@ -68,30 +68,38 @@ export async function setPolicy(run: Run, [pathText, ...assignments]: readonly s
       unlink: flagOption(run, 'unlink') || undefined,
     };
     const body = { message: textOption(run, 'message'), ...policy };
-    if (!options.dryRun && options.confirm !== true)
-      await confirmWeaker(run, (await client.policies.put(path, body, { ...options, dryRun: true })).data, whole !== undefined);
+    const effect =
+      options.dryRun || options.confirm === true ? null : (await client.policies.put(path, body, { ...options, dryRun: true })).data;
+    const shown = new Set(effect === null ? [] : await confirmWeaker(run, effect, whole !== undefined));
     const { data } = await client.policies.put(path, body, { ...options, confirm: confirmOption(run, path) ?? options.confirm });
-    await print(run.io, output, data, () => changeText(data, 'saved'));
+    await print(run.io, output, data, () => changeText(data, 'saved', shown));
   });
 }
 
 const indented = (lines: readonly string[]): string => lines.map((line) => `  ${line}\n`).join('');
 
-/** Lists what gets weaker. Warnings have their own heading, because some are about rules that get stricter. */
-const effectText = ({ weaker, warnings = [], links }: PolicyChange): string =>
-  indented([...weaker, ...((links?.count ?? 0) === 0 ? [] : linkLines(links))]) +
-  (warnings.length === 0 ? '' : `warnings:\n${indented(warnings)}`);
+const effectLines = ({ weaker, links }: PolicyChange): readonly string[] => [
+  ...weaker,
+  ...((links?.count ?? 0) === 0 ? [] : linkLines(links)),
+];
 
-/** Asks on a terminal, and otherwise warns. A file is refused instead, because it drops every field that it omits. */
-async function confirmWeaker({ io }: Run, change: PolicyChange, isFile: boolean): Promise<void> {
+/** Lists what gets weaker. Warnings have their own heading, because some are about rules that get stricter. */
+const effectText = ({ warnings = [], ...change }: PolicyChange): string =>
+  indented(effectLines(change)) + (warnings.length === 0 ? '' : `warnings:\n${indented(warnings)}`);
+
+/** Asks on a terminal, and otherwise warns. A file is refused instead, because it drops every field that it omits. Returns the lines shown. */
+async function confirmWeaker({ io }: Run, change: PolicyChange, isFile: boolean): Promise<readonly string[]> {
   const isWeaker = change.weaker.length > 0;
-  if (!isWeaker && (change.links?.lost ?? 0) === 0) return;
+  if (!isWeaker && (change.links?.lost ?? 0) === 0) return [];
   const what = isWeaker ? (isFile ? 'weakens it' : 'weakens the policy') : 'takes inherited values away';
   const warning = `${isFile ? 'the file replaces the whole policy, and' : 'this'} ${what}:\n${effectText(change)}`;
   const canAsk = io.stdin.isTerminal && io.stderr.isTerminal;
-  if (!canAsk && !isFile) return io.stderr.write(`warning: ${warning}`);
-  if (await confirm(io, `${warning}Save it?`)) return;
-  throw new CommandError(canAsk ? 'nothing was saved' : `${warning}nothing was saved: add --yes, or change single fields with FIELD=@FILE`);
+  if (!canAsk && !isFile) await io.stderr.write(`warning: ${warning}`);
+  else if (!(await confirm(io, `${warning}Save it?`)))
+    throw new CommandError(
+      canAsk ? 'nothing was saved' : `${warning}nothing was saved: add --yes, or change single fields with FIELD=@FILE`,
+    );
+  return [...effectLines(change), ...(change.warnings ?? [])];
 }
 
 export async function deletePolicy(run: Run, [pathText]: readonly string[]): Promise<undefined> {
@@ -114,10 +122,11 @@ export async function deletePolicy(run: Run, [pathText]: readonly string[]): Pro
   });
 }
 
-/** Formats a change, followed by whatever else the server reports, such as what gets weaker. */
+/** Formats a change, followed by whatever else the server reports, such as what gets weaker, except for lines `shown` before. */
 function changeText(
   { path, revision, dryRun, version, matches, mismatches, links, unlinked, ...report }: PolicyChange,
   verb: string,
+  shown: ReadonlySet<unknown> = new Set(),
 ): string {
   const needs = [links, unlinked].flatMap((one) => [
     ...(one?.protected === true ? [`--confirm ${path}`] : []),
@@ -129,7 +138,9 @@ function changeText(
     ...report,
     needs: dryRun ? [...new Set(needs)] : null,
     mismatches: mismatchLines(mismatches),
-  }).filter(([, value]) => value !== null && JSON.stringify(value) !== '[]');
+  })
+    .map(([name, value]) => [name, Array.isArray(value) ? value.filter((line) => !shown.has(line)) : value] as const)
+    .filter(([, value]) => value !== null && JSON.stringify(value) !== '[]');
   const result = dryRun ? `would be ${verb}` : `${verb}, revision ${revision}, version ${version}`;
   const sections = details.map(([name, value]) =>
     Array.isArray(value) ? `${name}:\n${value.map((line) => `  - ${String(line)}\n`).join('')}` : stringify({ [name]: value }),

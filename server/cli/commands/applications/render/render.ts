@@ -37,6 +37,7 @@ export async function render(run: Run, texts: readonly string[]): Promise<number
   const prints = targets.some(({ file }) => file === STDOUT);
   const check = flagOption(run, 'check');
   if (check && flagOption(run, 'once')) throw new UsageError('--check reads once by itself, and writes nothing');
+  if (!check && flagOption(run, 'exitCode')) throw new UsageError('--exit-code works only with --check');
   if (check && prints) throw new UsageError('--check compares files, so it cannot be used with TEMPLATE:-');
   const once = check || prints || flagOption(run, 'once');
   const supervision = supervisionOf(run, false);
@@ -113,11 +114,12 @@ function probeVariables(run: Run): (desired: Desired) => Variables {
   };
 }
 
-async function printChanges({ io }: Run, { files }: Desired['rendered'], validate: Validate): Promise<number> {
+async function printChanges(run: Run, { files }: Desired['rendered'], validate: Validate): Promise<number> {
   const changed = changedFiles(files);
-  for (const { file, text } of changed) await io.stdout.write(`--- ${file}\n+++ ${file}\n${unifiedDiff(currentText(file) ?? '', text)}`);
+  for (const { file, text } of changed)
+    await run.io.stdout.write(`--- ${file}\n+++ ${file}\n${unifiedDiff(currentText(file) ?? '', text)}`);
   await validate(changed);
-  return changed.length === 0 ? EXIT.ok : EXIT.other;
+  return changed.length === 0 ? EXIT.ok : flagOption(run, 'exitCode') ? EXIT.drift : EXIT.other;
 }
 
 /** @param canRepeat whether the output can be written a second time */
