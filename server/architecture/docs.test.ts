@@ -109,7 +109,14 @@ describe('documents', () => {
   });
 
   test('tell of every metric, in docs/operating/monitoring.md, and of no other', () => {
-    const sources = ['server/node/metrics.ts', 'server/replica/cluster/metrics.ts', 'server/metrics/api-metrics.ts'].map(textOf).join('\n');
+    const sources = [
+      'server/node/metrics.ts',
+      'server/replica/cluster/metrics.ts',
+      'server/metrics/api-metrics.ts',
+      'server/main/certificate-watch.ts',
+    ]
+      .map(textOf)
+      .join('\n');
     const exported = [...sources.matchAll(/(?:name: |gauge\(\s*)'(confman_[a-z_]+)'/g)].map(([, name]) => name);
     const told = [...textOf('docs/operating/monitoring.md').matchAll(/`(confman_[a-z_]+)`/g)].map(([, name]) => name);
     expect(exported.length).toBeGreaterThan(20);
