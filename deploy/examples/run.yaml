@@ -32,8 +32,7 @@ spec:
       containers:
         - name: web
           image: web
-          command:
-            [
+          command: [
               /confman/bin/tini,
               --,
               /confman/bin/confman,
@@ -47,6 +46,12 @@ spec:
               'http://127.0.0.1:8080/health',
               --liveness,
               '[$(POD_IP)]:8501',
+              # The readiness probe's period, and the time that your Service or ingress takes to follow it.
+              --drain,
+              5s,
+              # The image's STOPSIGNAL, if it has one.
+              --stop-signal,
+              TERM,
               --,
             ]
           # The image's own command.
@@ -62,8 +67,9 @@ spec:
           # Liveness goes to `run`, so that a restart with new values is no failure.
           startupProbe: { httpGet: { port: confman }, periodSeconds: 1, failureThreshold: 30 }
           livenessProbe: { httpGet: { port: confman }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 3 }
-          readinessProbe: { httpGet: { port: http, path: /health }, periodSeconds: 2, failureThreshold: 1 }
-          # The Service drops the pod before its port closes. `sleep` needs Kubernetes 1.30.
+          # Readiness goes to `run` too, so that it fails before a restart.
+          readinessProbe: { httpGet: { port: confman, path: /ready }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 1 }
+          # The Service drops a deleted pod before its port closes. `sleep` needs Kubernetes 1.30.
           lifecycle: { preStop: { sleep: { seconds: 5 } } }
           # `run` takes about 70 MB of this.
           resources: { requests: { cpu: 100m, memory: 256Mi }, limits: { memory: 512Mi } }

@@ -14,6 +14,7 @@ import { Service } from 'kubernetes-models/v1';
 import { expect, test } from 'vitest';
 import { listenAddress } from '../../server/cli/commands/applications/probes/liveness.ts';
 import { loadNodeSettings } from '../../server/config/load-node-settings.ts';
+import { parseDurationMs } from '../../server/config/units.ts';
 import { readKeyFile } from '../../server/encryption/key-file.ts';
 import { DEPLOY, documents, nodeEnvironment, podOf, podProcess, processOf } from './manifests.ts';
 import type { Resource } from './manifests.ts';
@@ -99,6 +100,14 @@ test.each([
     const probed = processOf(container, 'web', addresses).command.find((argument) => argument.endsWith(':8501'));
     expect(listenAddress(probed!)).toEqual({ host: addresses[0], port: 8501 });
   }
+});
+
+test('the example of run drains for longer than its readiness probe takes to fail', () => {
+  const [container] = podOf(documents('examples/run.yaml')).containers;
+  const { command } = processOf(container, 'web');
+  const readinessProbe = { httpGet: { port: 'confman', path: '/ready' }, periodSeconds: 2, failureThreshold: 1 };
+  expect(container).toMatchObject({ readinessProbe });
+  expect(parseDurationMs(command[command.indexOf('--drain') + 1]!)).toBeGreaterThan(readinessProbe.periodSeconds * 1000);
 });
 
 test.each(['kubernetes', 'kubernetes-external-log'])('in %s, the CLI in a pod saves its version token on a writable volume', (folder) => {

@@ -5,7 +5,7 @@ import { get, type Pod } from './pod.ts';
 const REQUEST_PAUSE_MS = 50;
 
 /** A time in which a server certainly did not serve: from the end of its first failed request to the start of its last one. */
-interface Outage {
+export interface Outage {
   readonly pod: Pod;
   readonly fromMs: number;
   toMs: number;

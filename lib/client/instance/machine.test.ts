@@ -2,6 +2,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { debounce, settledAtMs } from './debounce.ts';
+import { afterCheck, beginHealth } from './health.ts';
 import { candidate, healthy, status500, wanted, World } from '../testing/instance-world.ts';
 import type { Failure } from '../../contract/instances.ts';
 
@@ -40,6 +41,17 @@ describe('the supervisor', () => {
     world.gone();
     world.passTo(40_000);
     expect(world.log).toEqual(['250 stop', '10250 kill', '20000 start 3']);
+  });
+
+  test('counts the grace period from the end of a drain', () => {
+    const world = new World(wanted(1));
+    world.want(wanted(2));
+    world.passTo(250);
+    world.event({ type: 'draining', isOver: false });
+    world.passTo(30_000);
+    world.event({ type: 'draining', isOver: true });
+    world.passTo(60_000);
+    expect(world.log).toEqual(['250 stop', '40000 kill']);
   });
 
   test('ends as the program does, and does not start again what was told to end', () => {
@@ -90,7 +102,7 @@ describe('the supervisor', () => {
     world.exit(143);
     world.passTo(11_000);
     world.gone();
-    expect(world.log).toEqual(['0 drain', '10000 kill', '11000 exit 143']);
+    expect(world.log).toEqual(['0 await-gone', '10000 kill', '11000 exit 143']);
   });
 
   test('never runs two programs, and ends up with the last settings, whatever happens when', () => {
@@ -132,7 +144,15 @@ describe('evidence', () => {
     stopped.check(status500);
     stopped.event({ type: 'told-to-end' });
     stopped.exit(0);
-    expect(stopped.take()).toEqual(['drain']);
+    expect(stopped.take()).toEqual(['await-gone']);
+  });
+
+  test('a program counts as down, and proves nothing, until its load balancer has noticed it', () => {
+    const world = new World(wanted(1), { checked: true, minUptimeMs: 0, reported: true });
+    world.event({ type: 'checked', health: afterCheck(beginHealth(0, 0), null, 0), isJoining: true });
+    expect(world.take()).toEqual(['availability 1 unready']);
+    world.check(null);
+    expect(world.take()).toEqual(['availability 1 ready', 'accept 1', 'proven 1']);
   });
 
   test('a candidate that ends the program is rejected, and the program returns without splay', () => {

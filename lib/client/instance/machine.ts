@@ -28,7 +28,7 @@ import { assert } from '../../kernel/assert.ts';
 import { debounce, settledAtMs } from './debounce.ts';
 import { noEvidence } from './evidence.ts';
 import type { Failure } from '../../contract/instances.ts';
-import { end, leave, onEnded, onStays, onToldToEnd } from './shutdown.ts';
+import { end, leave, onDraining, onEnded, onStays, onToldToEnd } from './shutdown.ts';
 import type { Step, Supervisor, SupervisorEffect, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
 import {
   fallbackCause,
@@ -133,7 +133,7 @@ export function dueAtMs<W extends Wanted>(
 }
 
 function react<W extends Wanted>(state: Supervisor<W>, event: SupervisorEvent<W>, nowMs: number, options: SupervisorOptions): Step<W> {
-  const { current, permit } = state;
+  const { current } = state;
   switch (event.type) {
     case 'begin':
       return state.offered.files === '' ? [state, []] : load(state, targetOf(state, options), options.starts, nowMs, options);
@@ -144,7 +144,7 @@ function react<W extends Wanted>(state: Supervisor<W>, event: SupervisorEvent<W>
     case 'overwritten':
       return onOverwritten(state, nowMs, options);
     case 'permitted':
-      return [permit?.state === 'asked' ? { ...state, permit: { ...permit, state: 'granted' }, isHeld: false } : state, []];
+      return [onPermitted(state), []];
     case 'delayed':
       return [{ ...state, isHeld: event.isHeld }, []];
     case 'loaded':
@@ -156,7 +156,9 @@ function react<W extends Wanted>(state: Supervisor<W>, event: SupervisorEvent<W>
     case 'absent':
       return [onAbsent(state, event.failure, options), []];
     case 'checked':
-      return onChecked(state, event.health, nowMs, options);
+      return onChecked(state, event, nowMs, options);
+    case 'draining':
+      return [onDraining(state, event.isOver, nowMs, options), []];
     case 'reported':
       return [onReported(state, event.failure), []];
     case 'worked':
@@ -176,6 +178,11 @@ function react<W extends Wanted>(state: Supervisor<W>, event: SupervisorEvent<W>
     case 'time':
       return onTime(state, nowMs, options);
   }
+}
+
+function onPermitted<W extends Wanted>(state: Supervisor<W>): Supervisor<W> {
+  const { permit } = state;
+  return permit?.state === 'asked' ? { ...state, permit: { ...permit, state: 'granted' }, isHeld: false } : state;
 }
 
 function onOverwritten<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {

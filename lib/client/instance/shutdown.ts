@@ -66,6 +66,15 @@ export function onStays<W extends Wanted>(state: Supervisor<W>, { checked }: Sup
   return { ...state, leaving: false, evidence: onTrial, outage: null };
 }
 
+export function onDraining<W extends Wanted>(
+  state: Supervisor<W>,
+  isOver: boolean,
+  nowMs: number,
+  options: SupervisorOptions,
+): Supervisor<W> {
+  return { ...state, killAtMs: isOver ? nowMs + options.graceMs : null };
+}
+
 /** The program has ended without a restart. After a shutdown signal, the processes that it has started get the grace period. */
 export function onEnded<W extends Wanted>(
   before: Supervisor<W>,
@@ -78,7 +87,7 @@ export function onEnded<W extends Wanted>(
   const hasWorked = status === 0 && evidence.uptimeAtMs !== null && (!options.checked || (evidence.hasPassed && evidence.failing === null));
   const isDone = hasWorked && current.candidate === undefined;
   const accept = isDone && !isAccepted ? [{ type: 'accept', wanted: current, fallback: fallbackCause(before) } as const] : [];
-  if (before.leaving) return [{ ...before, ...stopping }, [...accept, { type: 'drain' }]];
+  if (before.leaving) return [{ ...before, ...stopping }, [...accept, { type: 'await-gone' }]];
   if (isDone) return andThen([before, accept], (state) => end(state, status));
   return andThen(fail({ ...before, evidence: { ...evidence, failed: null } }, failure, options), (state) => {
     // A program without a health check that exits with 0 may be a job, which must not run twice.

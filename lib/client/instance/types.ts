@@ -9,7 +9,7 @@ export interface SupervisorOptions extends DebounceOptions, EvidenceOptions {
   readonly starts: boolean;
   /** Whether the program can be told that its files have changed. */
   readonly reloads: boolean;
-  /** Time that the old program has to end after SIGTERM. */
+  /** Time that the old program has to end after its stop signal. */
   readonly graceMs: number;
   /** Whether `startupMs` rejects a candidate. Otherwise only the timeout of its rollout limits a slow start. */
   readonly limitsCandidates: boolean;
@@ -122,7 +122,10 @@ export type SupervisorEvent<W extends Wanted> =
   | { readonly type: 'overwritten' }
   /** An awaited load has finished, or is `overdue` and no longer awaited. Other events say whether it has worked. */
   | { readonly type: 'load-ended'; readonly overdue: Failure | null }
-  | { readonly type: 'checked'; readonly health: Health<Failure> }
+  /** A program that `isJoining` passes, but its load balancer may not have noticed yet. It still counts as down, and proves nothing. */
+  | { readonly type: 'checked'; readonly health: Health<Failure>; readonly isJoining?: boolean }
+  /** After `stop`, the program gets its signal only when a drain is over. The grace period begins then. */
+  | { readonly type: 'draining'; readonly isOver: boolean }
   /** The program has checked itself. That is no verdict on its values. */
   | { readonly type: 'reported'; readonly failure: Failure | null }
   /** A program without a health check says that its current values work, or that earlier published ones did. */
@@ -136,7 +139,7 @@ export type SupervisorEvent<W extends Wanted> =
   | { readonly type: 'last-check'; readonly failure: Failure | null }
   /** The program itself has ended. Processes that it has started may still run. */
   | { readonly type: 'ended'; readonly status: number; readonly failure: Failure }
-  /** No process of the program runs any more. This comes only after `stop` or `drain`, and after `ended`. */
+  /** No process of the program runs any more. This comes only after `stop` or `await-gone`, and after `ended`. */
   | { readonly type: 'gone' };
 
 export type SupervisorEffect<W extends Wanted> = PermitEffect<W> | ProgramEffect<W>;
@@ -173,10 +176,10 @@ export type ProgramEffect<W extends Wanted> =
   | { readonly type: 'last-check' }
   /** Take no further part in rollouts, and pass the shutdown on to the program. */
   | { readonly type: 'leave'; readonly failure: Failure | null }
-  /** Send SIGTERM to all processes of the program, and report `gone` once none of them runs. */
+  /** Send the stop signal to all processes of the program, and report `gone` once none of them runs. */
   | { readonly type: 'stop' }
   /** Report `gone` once no process of the program runs. */
-  | { readonly type: 'drain' }
+  | { readonly type: 'await-gone' }
   /** The program works with these values. With `fallback`, they stand in for published ones that have failed for that reason. */
   | { readonly type: 'accept'; readonly wanted: W; readonly fallback: Failure | null }
   /** An acceptance is taken back, so these values are last known good again. */

@@ -1,6 +1,5 @@
 /** The transitions of the machine in `machine.ts` that judge values: they work, or they fail. */
 import { type Evidence, checked, failureIn, loaded, mayReachOldProcess } from './evidence.ts';
-import type { Health } from './health.ts';
 import type { Failure } from '../../contract/instances.ts';
 import type { Step, Supervisor, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
 import { fallbackCause, isExcused, isNew, running, same, andThen, unready } from './values.ts';
@@ -46,12 +45,13 @@ export function onReported<W extends Wanted>(state: Supervisor<W>, failing: Fail
 
 export function onChecked<W extends Wanted>(
   state: Supervisor<W>,
-  health: Health<Failure>,
+  { health, isJoining = false }: Extract<SupervisorEvent<W>, { type: 'checked' }>,
   nowMs: number,
   options: SupervisorOptions,
 ): Step<W> {
   const { verdict, cause, startupEndMs } = health;
   const evidence = checked(state.evidence, health, nowMs);
+  if (isJoining) return [{ ...state, evidence: { ...evidence, isProven: state.evidence.isProven }, outage: { status: 'unready' } }, []];
   const unproven = verdict === 'starting' && carriesChecks(state, options) ? health : null;
   const next = { ...state, evidence, unproven, outage: outageOf(state, evidence) };
   if (cause === null) return [next, []];

@@ -158,6 +158,15 @@ test('--validate keeps all old files if one is invalid, and --no-state saves not
   expect(readdirSync(bed.cwd, { recursive: true }).filter((name) => /\.confman-|settings/.test(String(name)))).toEqual([]);
 });
 
+test.for([
+  ['--stop-signal KILL', '--stop-signal is one of HUP, INT, QUIT, TERM, USR1, USR2, WINCH'],
+  ['--template t:f --signal usr1 --stop-signal SIGUSR1', 'they have to differ'],
+  ['--health-command true --drain 5s', '--drain needs --liveness'],
+  ['--health-command true --liveness 127.0.0.1:0 --drain 2h', '--drain is at most 1h'],
+] as const)('run refuses %s', async ([options, message]) => {
+  expect(await cli(`run -n a ${options} -- true`)).toMatchObject({ code: 125, stderr: expect.stringContaining(message) as unknown });
+});
+
 test('render fails at the start if a template is missing or malformed', async () => {
   write('malformed', '{% if %}');
   for (const name of ['absent', 'malformed'])

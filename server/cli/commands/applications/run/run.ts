@@ -12,7 +12,7 @@ import { Follower } from '../supervision/follower.ts';
 import { parsed, supervisionOf, UNVERIFIED_RELOAD } from '../supervision/options.ts';
 import { firstDesired, lastKnownGood } from '../supervision/start.ts';
 import { planOf } from './plan.ts';
-import { handleSignals } from './signals.ts';
+import { handleSignals, interruptibleBy, signalNamed, stopSignalOf } from './signals.ts';
 import { programWorkload } from './workload.ts';
 import type { Run } from '../../../declaration.ts';
 import type { LivenessEndpoint } from '../probes/liveness.ts';
@@ -23,14 +23,17 @@ import type { FollowerOptions } from '../supervision/follower.ts';
 import type { Supervision } from '../supervision/options.ts';
 
 /** Runs a program with entries as its environment, and restarts it when they change. The exit code is that of the program. */
-export async function runProgram(run: Run, command: readonly string[]): Promise<number> {
-  const { io } = run;
+export async function runProgram(given: Run, command: readonly string[]): Promise<number> {
+  const { io } = given;
+  let run = given;
   const onNotice = (text: string): void => void io.stderr.write(`confman: ${text}\n`).catch(() => undefined);
   let source: OpenSettings | null = null;
   let liveness: LivenessEndpoint | null = null;
   let driver: Driver | null = null;
   const ended = new AbortController();
   try {
+    const stopSignal = stopSignalOf(run);
+    run = interruptibleBy(run, stopSignal, ended.signal);
     const targets = await parseTargets(listOption(run, 'template'), io.cwd);
     const supervision = supervisionOf(run, true);
     const { reloads, checked, fallback, reloadUrl } = supervision;
@@ -39,7 +42,7 @@ export async function runProgram(run: Run, command: readonly string[]): Promise<
     const place = { mode: modeOption(textOption(run, 'mode')), inPlace: flagOption(run, 'inPlace') };
     const program = { command, env: childEnvironment(run), cwd: io.cwd, terminal };
     const signal = reloadSignal(run, targets);
-    const workload = programWorkload({ program, place, signal, reloadUrl, reloadMs: commandTimeoutMs(run), onNotice });
+    const workload = programWorkload({ program, place, signal, stopSignal, reloadUrl, reloadMs: commandTimeoutMs(run), onNotice });
     liveness = await openLiveness(run, supervision, () => driver, onNotice);
     const once = flagOption(run, 'once');
     // The program and its script identify it. Further arguments often differ from run to run.
@@ -53,10 +56,10 @@ export async function runProgram(run: Run, command: readonly string[]): Promise<
     driver = new Driver(first, good, { ...supervision, source, workload, checksLast: !terminal, onNotice });
     writeOutputFiles(changedFiles(driver.resolve().rendered.files), place);
     const onUnusable = (text: string): void => onNotice(`the program keeps its current values: ${text}`);
-    return await supervise(run, driver, first, { source, plan, fallback, onUnusable, onNotice });
+    return await supervise(run, driver, first, stopSignal, { source, plan, fallback, onUnusable, onNotice });
   } catch (error) {
-    const reason: unknown = io.interrupted.reason;
-    if (io.interrupted.aborted && typeof reason === 'string') return 128 + constants.signals[reason as NodeJS.Signals];
+    const reason: unknown = run.io.interrupted.reason;
+    if (run.io.interrupted.aborted && typeof reason === 'string') return 128 + constants.signals[reason as NodeJS.Signals];
     throw new CommandError(explain(error), NOT_STARTED, { cause: error });
   } finally {
     ended.abort();
@@ -70,7 +73,7 @@ function reloadSignal(run: Run, targets: readonly Target[]): NodeJS.Signals {
     throw new UsageError('--template is given as TEMPLATE:FILE: the program itself is restarted, or notified by --signal');
   const name = textOption(run, 'signal');
   const hasUrl = textOption(run, 'reloadUrl') !== undefined;
-  const signal = `SIG${(name ?? 'HUP').toUpperCase().replace(/^SIG/, '')}` as NodeJS.Signals;
+  const signal = signalNamed(name ?? 'HUP');
   if (constants.signals[signal] === undefined) throw new UsageError('--signal is the name of a signal, such as HUP');
   if (name !== undefined && hasUrl) throw new UsageError('a program is reloaded either by --signal or by --reload-url');
   if ((name !== undefined || hasUrl) && targets.length === 0)
@@ -83,24 +86,32 @@ function reloadSignal(run: Run, targets: readonly Target[]): NodeJS.Signals {
 /** The endpoint is there from the start, so that waiting for the cluster counts as a slow start. */
 async function openLiveness(
   run: Run,
-  { startupMs }: Supervision,
+  { startupMs, drainMs }: Supervision,
   driver: () => Driver | null,
   onNotice: (text: string) => void,
 ): Promise<LivenessEndpoint | null> {
   const address = parsed(run, 'liveness', '--liveness', listenAddress);
   if (address === null) return null;
   const endMs = performance.now() + startupMs;
-  const endpoint = await serveLiveness(address, () => driver()?.isLive ?? performance.now() < endMs).catch((cause: unknown) => {
+  const passes = (path: string): boolean =>
+    drainMs !== null && path === '/ready' ? driver()?.isReady === true : (driver()?.isLive ?? performance.now() < endMs);
+  const endpoint = await serveLiveness(address, passes).catch((cause: unknown) => {
     throw new Error(`--liveness: ${explain(cause)}`, { cause });
   });
   onNotice(`liveness endpoint: ${endpoint.url}`);
   return endpoint;
 }
 
-async function supervise({ io }: Run, driver: Driver, first: Desired, options: Omit<FollowerOptions, 'onWanted'>): Promise<number> {
-  driver.dispatch({ type: 'begin' });
+async function supervise(
+  { io }: Run,
+  driver: Driver,
+  first: Desired,
+  stopSignal: NodeJS.Signals,
+  options: Omit<FollowerOptions, 'onWanted'>,
+): Promise<number> {
   const toldToEnd = (): void => driver.dispatch({ type: 'told-to-end' });
-  const release = handleSignals(io.stdin.isTerminal, { forward: (signal) => driver.signal(signal), toldToEnd });
+  const release = handleSignals({ terminal: io.stdin.isTerminal, stopSignal, forward: (signal) => driver.signal(signal), toldToEnd });
+  driver.dispatch({ type: 'begin' });
   // The interruption may have come while the program was being started.
   if (io.interrupted.aborted) {
     toldToEnd();

@@ -15,13 +15,15 @@ export interface WorkloadOptions {
   readonly place: OutputFileOptions;
   /** Tells the program that its files have changed, unless it has a `reloadUrl`. */
   readonly signal: NodeJS.Signals;
+  readonly stopSignal: NodeJS.Signals;
   readonly reloadUrl: Action | null;
   readonly reloadMs: number;
   readonly onNotice: (text: string) => void;
 }
 
-export function programWorkload({ program, place, signal, reloadUrl, reloadMs, onNotice }: WorkloadOptions): Workload {
+export function programWorkload({ program, place, signal, stopSignal, reloadUrl, reloadMs, onNotice }: WorkloadOptions): Workload {
   let running: { readonly program: Program; readonly started: Desired } | null = null;
+  let hasExited = false;
   /** Keys that have changed since the start, and reach a reloaded program only through its environment. */
   const outdatedKeys = (desired: Desired): readonly string[] => {
     const isRead = readBy(desired);
@@ -47,9 +49,11 @@ export function programWorkload({ program, place, signal, reloadUrl, reloadMs, o
     start: (desired, onEnd) => {
       const env = { ...program.env, ...variablesOfDesired(desired) };
       const ended: ProgramOptions['onEnd'] = (status, by) => {
+        hasExited = true;
         if (by instanceof Error) onNotice(`${program.command[0] ?? ''} cannot be started: ${by.message}`);
         onEnd(status, typeof by === 'string' ? { source: 'program', signal: by } : { source: 'program', exitCode: status });
       };
+      hasExited = false;
       running = { program: new Program({ ...program, env, onEnd: ended }), started: desired };
     },
     reload: async (desired, superseded) => {
@@ -60,6 +64,8 @@ export function programWorkload({ program, place, signal, reloadUrl, reloadMs, o
       return null;
     },
     signal: (name) => running?.program.signal(name),
+    // The processes that a program has left behind may not know its stop signal.
+    stop: () => running?.program.signal(hasExited ? 'SIGTERM' : stopSignal),
     gone: async () => running?.program.gone(),
     variables,
     usage: (desired) => ({ ...desired, pinned: { settings: (running?.started ?? desired).settings, keys: outdatedKeys(desired) } }),

@@ -28,6 +28,8 @@ export interface ChecksOptions {
   readonly intervalMs: number;
   readonly startupMs: number;
   readonly minUptimeMs: number;
+  /** A further time at which a check is due. */
+  readonly dueAtMs: () => number;
   readonly variables: () => Variables;
   readonly onNotice: (text: string) => void;
   readonly onResult: (health: Health<Failure>) => void;
@@ -47,8 +49,8 @@ export class Checks {
       intervalMs: ({ verdict }) => {
         const ms = verdict === 'starting' ? Math.min(startingMs, options.intervalMs) : options.intervalMs;
         // Only a pass at the end of the minimum uptime proves the values.
-        const untilProofMs = this.#sinceMs + options.minUptimeMs - performance.now();
-        return untilProofMs > 0 ? Math.min(ms, Math.ceil(untilProofMs) + 1) : ms;
+        const waitsMs = [this.#sinceMs + options.minUptimeMs, options.dueAtMs()].map((atMs) => atMs - performance.now());
+        return Math.min(ms, ...waitsMs.filter((waitMs) => waitMs > 0).map((waitMs) => Math.ceil(waitMs) + 1));
       },
       onResult: (health) => {
         this.#log(health);

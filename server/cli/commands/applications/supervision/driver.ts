@@ -4,6 +4,7 @@ import { type Failure, failureText } from '../../../../../lib/contract/instances
 import { InvariantError } from '../../../../../lib/kernel/assert.ts';
 import { backoffMs } from '../../../../../lib/kernel/backoff.ts';
 import { Checks, monotonic } from './checks.ts';
+import { Readiness } from './readiness.ts';
 import { isLive } from '../../../../../lib/client/instance/evidence.ts';
 import { begin } from '../../../../../lib/client/instance/machine.ts';
 import { Runner } from '../../../../../lib/client/instance/runner.ts';
@@ -27,6 +28,8 @@ export interface Workload {
   readonly reload: (desired: Desired, superseded: AbortSignal) => Promise<Fault | null>;
   /** Signals all processes of the program. */
   readonly signal?: (signal: NodeJS.Signals) => void;
+  /** Tells all its processes to end. */
+  readonly stop?: () => void;
   readonly gone?: () => Promise<void>;
   /** The variables for probes. */
   readonly variables: (desired: Desired) => Variables;
@@ -69,6 +72,7 @@ function deferred<T>(): { readonly promise: Promise<T>; readonly resolve: (value
 export class Driver {
   readonly #options: DriverOptions;
   readonly #checks: Checks;
+  readonly #readiness: Readiness;
   readonly #exited = deferred<number>();
   readonly #left = deferred<void>();
   readonly #runner: Runner<Desired>;
@@ -76,6 +80,8 @@ export class Driver {
   #round = new AbortController();
   /** Signals that wait for the last health check; null if none is running. */
   #delayed: NodeJS.Signals[] | null = null;
+  /** Cancels the timer of the drain; null if there is none. */
+  #cancelDrain: (() => void) | null = null;
   #changedAtMs: number | null = null;
   /** The rollouts of the settings that were accepted last. */
   #acceptedIds: readonly string[] = [];
@@ -84,8 +90,10 @@ export class Driver {
   constructor(first: Desired, good: Desired | null, options: DriverOptions) {
     const { source, workload, fallback, onNotice } = options;
     this.#options = options;
+    this.#readiness = new Readiness(options.drainMs ?? 0);
     this.#checks = new Checks({
       ...options,
+      dueAtMs: () => this.#readiness.joinsAtMs,
       variables: () => workload.variables(this.has),
       onResult: (health) => {
         const { verdict, failures, cause } = health;
@@ -93,7 +101,8 @@ export class Driver {
         // Each write beneath an accepted candidate restarts the checks, so frequent ones would hide its failure until the publication.
         const isBaking = !options.starts && this.has.candidate?.ids.some((id) => this.#acceptedIds.includes(id)) === true;
         if (!isEarly || isBaking) source.setFailing(this.has.settings, cause);
-        this.dispatch({ type: 'checked', health });
+        this.#readiness.set(cause === null, performance.now());
+        this.dispatch({ type: 'checked', health, isJoining: performance.now() < this.#readiness.joinsAtMs });
       },
     });
     // Another instance may have proven the values since they failed.
@@ -138,6 +147,10 @@ export class Driver {
     return phase !== 'running' || leaving || isLive(evidence, performance.now(), this.#options);
   }
 
+  get isReady(): boolean {
+    return this.#readiness.isReady && !this.#state.leaving;
+  }
+
   /** Returns what the program would get for published settings; by default for the latest usable ones. */
   resolve(published: Desired = this.#state.offered.candidate?.published ?? this.#state.offered): Desired {
     return targetOf({ ...this.#state, offered: published }, this.#options);
@@ -176,9 +189,9 @@ export class Driver {
       case 'stop':
         this.#endRound();
         if (this.#state.evidence.failed === null) onNotice('values have changed: restarting the program');
-        workload.signal?.('SIGTERM');
+        this.#stop();
         return void this.#waitUntilGone();
-      case 'drain':
+      case 'await-gone':
         this.#leave();
         return void this.#waitUntilGone();
       case 'kill':
@@ -201,11 +214,38 @@ export class Driver {
     if (fallback !== null) source.reportFallback(workload.usage(wanted), fallback);
     if (type === 'reload') return void this.#retry(async () => workload.reload(wanted, signal), 'loaded', signal);
     const fault = workload.write?.(wanted) ?? null;
-    workload.start?.(wanted, (status, failure) => this.dispatch({ type: 'ended', status, failure }));
+    workload.start?.(wanted, (status, failure) => {
+      this.#readiness.reset();
+      if (this.#endDrain()) workload.stop?.();
+      this.dispatch({ type: 'ended', status, failure });
+    });
     if (fault === null) return this.dispatch({ type: 'loaded' });
     // The program runs with its old files, and is restarted once the new ones are written.
     const faults = [fault];
     void this.#retry(async () => faults.pop() ?? workload.write?.(wanted) ?? null, 'outdated', signal);
+  }
+
+  /** Stops the program once its load balancer sends it no more requests. */
+  #stop(): void {
+    const { workload, onNotice } = this.#options;
+    const nowMs = performance.now();
+    this.#readiness.set(false, nowMs);
+    const drainMs = this.#readiness.leavesAtMs - nowMs;
+    if (drainMs <= 0) return workload.stop?.();
+    onNotice(`draining for ${Math.ceil(Math.round(drainMs) / 1000)} s`);
+    this.dispatch({ type: 'draining', isOver: false });
+    this.#cancelDrain = monotonic.after(drainMs, () => {
+      if (this.#endDrain()) workload.stop?.();
+    });
+  }
+
+  /** @returns whether there was one */
+  #endDrain(): boolean {
+    if (this.#cancelDrain === null) return false;
+    this.#cancelDrain();
+    this.#cancelDrain = null;
+    this.dispatch({ type: 'draining', isOver: true });
+    return true;
   }
 
   async #retry(attempt: () => Promise<Fault | null>, success: 'loaded' | 'outdated', signal: AbortSignal): Promise<void> {
@@ -253,6 +293,8 @@ export class Driver {
 
   #leave(): void {
     this.#endRound();
+    // The signal of the shutdown takes the place of the stop signal.
+    this.#endDrain();
     this.#runner.leave();
     void this.#options.source.leave();
     const signals = this.#delayed ?? [];

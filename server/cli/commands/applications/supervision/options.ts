@@ -13,6 +13,8 @@ export interface Supervision extends SupervisorOptions {
   readonly probes: readonly Action[];
   readonly intervalMs: number;
   readonly reloadUrl: Action | null;
+  /** Time in which a load balancer follows a change of readiness; null without `--drain`. */
+  readonly drainMs: number | null;
 }
 
 export function supervisionOf(run: Run, starts: boolean): Supervision {
@@ -31,6 +33,9 @@ export function supervisionOf(run: Run, starts: boolean): Supervision {
     );
   const intervalMs = durationOption(run, 'healthInterval', HEALTH_CHECK_MS);
   if (intervalMs < 100 || intervalMs > 3_600_000) throw new UsageError('--health-interval is from 100ms to 1h');
+  const drainMs = durationOption(run, 'drain', null);
+  if (drainMs !== null && !given('liveness')) throw new UsageError('--drain needs --liveness, on whose address it serves /ready');
+  if (drainMs !== null && drainMs > 3_600_000) throw new UsageError('--drain is at most 1h');
   const reloadUrl = parsed(run, 'reloadUrl', '--reload-url', httpReload);
   return {
     starts,
@@ -47,6 +52,7 @@ export function supervisionOf(run: Run, starts: boolean): Supervision {
     probes,
     intervalMs,
     reloadUrl,
+    drainMs,
   };
 }
 
