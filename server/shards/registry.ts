@@ -19,6 +19,16 @@ export interface FirstMember {
   readonly url: string;
 }
 
+/** A recovery that has recreated a group empty. */
+export interface GroupLoss {
+  /** Index at which the empty log begins, above every index of the lost one. */
+  readonly startIndex: number;
+  /** Ids of the lineages before the loss. */
+  readonly lineages: readonly string[];
+  /** Last index of each group before the loss, for versions that name no lineage. */
+  readonly forks: Readonly<Record<string, number>>;
+}
+
 export interface RegistryGroup {
   readonly id: string;
   /** Names of the nodes with a replica; null for all nodes. */
@@ -40,6 +50,7 @@ export interface RegistryGroup {
    * replicas any more.
    */
   readonly state: 'active' | 'retiring' | 'retired';
+  readonly losses?: readonly GroupLoss[] | undefined;
 }
 
 /** An unfinished move. It is either announced and running, or voided and waiting to be repeated or taken back. */

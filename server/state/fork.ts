@@ -34,6 +34,8 @@ export interface Fork {
   readonly keys?: readonly KeyUse[];
   /** Restrictions that `default` has lifted, and that older states of other groups still need. */
   readonly restrictions?: readonly Restriction[];
+  /** Whether the state stands in for a lost one, so that no earlier version is kept. */
+  readonly isRecreated?: boolean;
 }
 
 /**
@@ -53,14 +55,18 @@ export function forkState(path: string, fork: Fork): LogPosition {
   });
 }
 
-function writeFork(connection: Connection, { lineageId, member, message, atMs, keys = [], restrictions = [] }: Fork): LogPosition {
+function writeFork(connection: Connection, fork: Fork): LogPosition {
+  const { lineageId, member, message, atMs, keys = [], restrictions = [], isRecreated = false } = fork;
   const { db } = connection;
   const applied = readApplied(connection);
   const { identity } = readCluster(connection);
   assert(!identity.lineages.some(({ id }) => id === lineageId), () => `the lineage ${lineageId} was there before`);
   const seq = identity.lineages.length - 1;
   assert(identity.lineages[seq]?.forkIndex === null, 'the current lineage has no fork');
-  db.update(lineages).set({ forkIndex: applied.index }).where(eq(lineages.seq, seq)).run();
+  db.update(lineages)
+    .set({ forkIndex: isRecreated ? 0 : applied.index })
+    .where(eq(lineages.seq, seq))
+    .run();
   db.insert(lineages)
     .values({ seq: seq + 1, lineageId, forkIndex: null })
     .run();

@@ -5,6 +5,7 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LogPosition } from '../../../lib/contract/model.ts';
+import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { readIdentity } from '../../disk/identity-file.ts';
 import { FileLogStore } from '../../log/file-log-store.ts';
 import { type GroupLog, LogCorruptionError } from '../../log/types.ts';
@@ -17,9 +18,11 @@ import { readStatePointer, statePath, writeStatePointer } from '../../node/snaps
 import { copyTo, keyUseOf, type SnapshotSummary, verifySnapshot } from '../../state/snapshot.ts';
 import { StateFormatError } from '../../state/errors.ts';
 import { forkState } from '../../state/fork.ts';
+import { LostGroups } from '../../state/lost-groups.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import type { ApplyInput } from '../../state/types.ts';
 import { Identity } from '../data-directory.ts';
+import { describeLoss } from './describe-loss.ts';
 import { drawLineage, drawMember, type GroupStart, raisedTerm, stateDirOf, writeLog, writeNewIdentity } from './new-lineage.ts';
 import { lockOffline } from './offline-lock.ts';
 import { reconcile } from './reconcile.ts';
@@ -52,7 +55,7 @@ export interface Recovered {
   readonly groups: readonly { readonly group: string; readonly fork: LogPosition }[];
   /** Folder that contains the old files. */
   readonly keptIn: string;
-  /** Where the groups on the disk did not fit together, as sentences. */
+  /** Where the groups on the disk did not fit together, and what was lost with the others, as sentences. */
   readonly warnings: readonly string[];
 }
 
@@ -115,9 +118,14 @@ export class Recovery {
     this.#identity = identity;
     const opened = isKeptByStore ? { log: null, problem: 'a store has kept it' } : openLog(join(dir, 'log'));
     this.#log = opened.log;
-    this.#groups = groupsIn(stateDirOf(dir)).map((group) => openGroup(group, stateDirOf(dir), opened));
-    if (this.#groups.length === 0)
-      throw new RecoveryRefusedError(`${dir} holds no state: restore a backup instead (confman restore-backup)`);
+    this.#groups = groupsIn(stateDirOf(dir))
+      .map((group) => openGroup(group, stateDirOf(dir), opened))
+      // A replica that still waits for its first snapshot has nothing.
+      .filter(({ findings }) => findings.applied.index > 0 || isKeptByStore);
+    if (!this.#groups.some(({ findings }) => findings.group === DEFAULT_GROUP))
+      throw new RecoveryRefusedError(
+        `${dir} holds no state of the group ${DEFAULT_GROUP}: restore a backup instead (confman restore-backup)`,
+      );
   }
 
   findings(): Findings {
@@ -127,8 +135,13 @@ export class Recovery {
     return { node, clusterId: clusterId ?? '', clusterName, lineageId: lineageId ?? '', members: [...members].toSorted(), groups };
   }
 
-  /** Makes the one-node cluster, and keeps the old files in a folder beside it. */
-  async run(): Promise<Recovered> {
+  /**
+   * Makes the one-node cluster, and keeps the old files in a folder beside it.
+   *
+   * @param recreate the groups that the disk lacks, which the operator gives up
+   * @throws RecoveryRefusedError if it lacks any others
+   */
+  async run(recreate: readonly string[] = []): Promise<Recovered> {
     if (this.#identity.sharedLog !== undefined)
       throw new RecoveryRefusedError(
         `a store has kept the log of ${this.#identity.nodeId}: begin another one from its state (confman log create --from ${this.#dir}), or restore a backup`,
@@ -149,8 +162,17 @@ export class Recovery {
       });
       const keys = replayed.map(({ path }) => keyUseOf(path));
       const { restrictions, warnings } = reconcile(replayed);
-      const starts = replayed.map(({ group, path, oldTerm }): GroupStart => {
-        const fork = forkState(path, { lineageId, member, message, atMs: Date.now(), keys, restrictions });
+      const lost = new LostGroups(new Map(replayed.map(({ group, path }) => [group, path])));
+      requireConsent(lost, recreate);
+      lost.record(nodeId);
+      const recreated = lost.groups.map(({ group }) => {
+        const [path, oldTerm] = [statePath(stateDirOf(staging), group, 1), raisedTerm(Math.max(...replayed.map((one) => one.oldTerm)))];
+        lost.create(group, path, oldTerm);
+        return { group, path, oldTerm };
+      });
+      const starts = [...replayed, ...recreated].map(({ group, path, oldTerm }): GroupStart => {
+        const loss = recreate.includes(group) ? { isRecreated: true, message: `${message}, which lacked ${group}: it begins empty` } : {};
+        const fork = forkState(path, { lineageId, member, message, atMs: Date.now(), keys, restrictions, ...loss });
         makeDurable(path, group);
         writeStatePointer(stateDirOf(staging), group, { format: 1, generation: 1, installedAt: null });
         return { group, fork, term: raisedTerm(Math.max(oldTerm, fork.term)) };
@@ -165,7 +187,8 @@ export class Recovery {
       this.#log?.close();
       const keptIn = `before-recover-${lineageId}`;
       putInPlace(this.#dir, keptIn);
-      return { lineageId, groups: starts.map(({ group, fork }) => ({ group, fork })), keptIn: join(this.#dir, keptIn), warnings };
+      const groups = starts.map(({ group, fork }) => ({ group, fork }));
+      return { lineageId, groups, keptIn: join(this.#dir, keptIn), warnings: [...lost.groups.map(describeLoss), ...warnings] };
     } catch (error) {
       if (!canGoOn(this.#dir)) dropStaging(this.#dir);
       throw error;
@@ -188,6 +211,13 @@ export class Recovery {
     const replayed = `${path}.replayed`;
     copyTo(opened.path, replayed);
     const term = replay(opened, replayed);
+    const [lost] = new LostGroups(new Map([[DEFAULT_GROUP, replayed]])).groups;
+    if (lost !== undefined) {
+      rmSync(replayed);
+      throw new RecoveryRefusedError(
+        `the cluster also has the group ${lost.group}, and a log in a store has one: move all namespaces to default, and remove the other groups first`,
+      );
+    }
     // The store never scrubs its first snapshot, and the replay leaves purged and rewritten values in free pages.
     copyTo(replayed, path);
     rmSync(replayed);
@@ -204,6 +234,24 @@ export class Recovery {
   close(): void {
     this.#lock.release();
   }
+}
+
+function requireConsent({ groups, unsettled }: LostGroups, recreate: readonly string[]): void {
+  const ids = groups.map(({ group }) => group);
+  const stray = recreate.find((group) => !ids.includes(group));
+  if (stray !== undefined) throw new RecoveryRefusedError(`nothing was changed: this disk does not lack ${stray}`);
+  if (unsettled.length === 0 && ids.every((group) => recreate.includes(group))) return;
+  const otherwise =
+    unsettled.length === 0
+      ? `To give up that data, repeat this with --recreate-empty ${ids.join(',')}`
+      : `This disk cannot be recovered, because its groups disagree about the moves ${unsettled.join(', ')}`;
+  throw new RecoveryRefusedError(
+    [
+      'nothing was changed, because data is missing:',
+      ...groups.map((group) => `  ${describeLoss(group)}`),
+      `Use a survivor that has every group, or restore a backup. ${otherwise}.`,
+    ].join('\n'),
+  );
 }
 
 function groupsIn(dir: string): readonly string[] {

@@ -5,6 +5,7 @@
 import { hash } from 'node:crypto';
 import { DEFAULT_GROUP, REGISTRY_GROUP, type Token } from '../../../lib/contract/token.ts';
 import type { Engine } from '../../engine/types.ts';
+import { findLostElement } from '../../shards/losses.ts';
 import { project } from '../../shards/projection.ts';
 import { covers } from '../../shards/range.ts';
 import {
@@ -15,6 +16,7 @@ import {
   type RegistryPlacement,
   RegistryRouter,
 } from '../../shards/registry.ts';
+import { refusalError } from './read-errors.ts';
 
 /** Shortest interval between two looks at the registry, unless `refresh` is called. */
 const AGE_MS_MAX = 20;
@@ -43,12 +45,14 @@ class Snapshot {
   readonly known: ReadonlySet<string>;
   /** Ids of the moves that are finished. */
   readonly done: ReadonlySet<string>;
+  readonly hasLosses: boolean;
 
   constructor(registry: Registry) {
     this.registry = registry;
     this.router = new RegistryRouter(registry);
     this.known = new Set(registry.groups.map(({ id }) => id));
     this.done = new Set(registry.ledger.map(({ move }) => move));
+    this.hasLosses = registry.groups.some(({ losses }) => losses !== undefined);
     const others = registry.groups.filter(({ id, state }) => id !== DEFAULT_GROUP && state !== 'retired').map(({ id }) => id);
     this.archived = registry.groups.filter(({ state }) => state === 'retired');
     this.live = [DEFAULT_GROUP, ...others.toSorted()];
@@ -114,9 +118,12 @@ export class ShardMap {
 
   /**
    * What a token demands of a replica of `group` that answers about `namespace`, or about everything that the group keeps if that is null.
+   *
+   * @throws ServiceError `version-lost-in-restore` if the data was lost with a group after the token was issued
    */
   demand(group: string, namespace: string | null, token: Token): Demand {
     if (token.length === 0) return NOTHING;
+    if (this.#snapshot.hasLosses) this.#refuseLost(group, namespace, token);
     const { ledger } = this.#snapshot.registry;
     if (token.every((element) => element.group === group) && ledger.length === 0)
       return { elements: token, appliedMin: 0, unexplained: NOTHING.unexplained };
@@ -130,6 +137,19 @@ export class ShardMap {
     const appliedMin = gave ? ledger.reduce((max, row) => (row.to === group ? Math.max(max, row.toStartIndex) : max), 0) : 0;
     const unexplained = token.filter((element) => element.group !== group && element.group !== REGISTRY_GROUP);
     return { elements: token.filter((element) => element.group === group), appliedMin, unexplained };
+  }
+
+  #refuseLost(group: string, namespace: string | null, token: Token): void {
+    const { registry } = this.#snapshot;
+    // A move that a recovery repeats may have been finished in the lost history.
+    const open = registry.moves.map((move) => ({ ...move, fromFinalIndex: Infinity, toStartIndex: Infinity }));
+    const rows = [...registry.ledger, ...open].filter(({ to, range }) =>
+      namespace === null ? to === group : covers(range, namespace, () => this.#partitionOf(namespace)),
+    );
+    const lost = findLostElement(token, registry, rows, namespace === null);
+    if (lost === null) return;
+    const detail = `the data of the group ${lost.group} was lost in a recovery since then`;
+    throw refusalError(lost.element, { kind: 'refuse', code: 'version-lost-in-restore', detail });
   }
 
   /** Whether a move is finished, by the copy of the registry that `place` and `demand` last used. */

@@ -140,7 +140,11 @@ export const backupCommands: readonly Declaration[] = [
     description: 'create a one-node cluster from the data directory of a survivor; offline, when the majority is permanently lost',
     section: 'Backup and disaster recovery',
     kind: 'local',
-    options: [['--data <dir>', 'data directory of the survivor'], yesOption],
+    options: [
+      ['--data <dir>', 'data directory of the survivor'],
+      ['--recreate-empty <groups>', 'give up the data of these groups, which the survivor lacks; separated by commas'],
+      yesOption,
+    ],
     examples: ['recover --data data'],
     load: async () => (await import('./backup/recover.ts')).recover,
   },

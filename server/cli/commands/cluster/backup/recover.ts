@@ -26,7 +26,7 @@ export async function recover(run: Run): Promise<undefined> {
     if (!flagOption(run, 'yes') && !(await confirm(run.io, 'Give up the other members and make this the only node?'))) {
       throw new CommandError(run.io.stdin.isTerminal ? 'nothing was changed' : 'nothing was changed: without a terminal, this needs --yes');
     }
-    const { lineageId, groups, keptIn, warnings } = await recovery.run();
+    const { lineageId, groups, keptIn, warnings } = await recovery.run(textOption(run, 'recreateEmpty')?.split(','));
     for (const text of warnings) await run.io.stderr.write(`confman: WARNING: ${printable(text)}\n`);
     const forks = groups.map(({ group, fork }) => `${group} at ${fork.term}:${fork.index}`).join(', ');
     await run.io.stdout.write(

@@ -1,0 +1,126 @@
+/**
+ * Groups that a recovery has recreated empty, because the surviving disk had no copy: how their moves end, and which versions went with
+ * their data.
+ */
+import type { Token, TokenElement } from '../../lib/contract/token.ts';
+import type { MoveRecord } from './import.ts';
+import { mayOverlap } from './range.ts';
+import type { Registry, RegistryMove } from './registry.ts';
+import type { LedgerRow, ShardRange } from './types.ts';
+
+/** What a surviving group has recorded of a move. */
+export interface SurvivingRecord extends Pick<MoveRecord, 'move' | 'state' | 'index' | 'fromFinalIndex'> {
+  readonly group: string;
+  /** Whether it has begun to drop the rows that it gave away. */
+  readonly isDropping: boolean;
+}
+
+/** A record of a move that a recreated group begins with. */
+export interface RecreatedRecord extends Pick<MoveRecord, 'move' | 'state' | 'index' | 'fromFinalIndex'> {
+  readonly group: string;
+  readonly range: ShardRange;
+}
+
+export interface SettledMoves {
+  /** The unfinished moves, with those that leave the ledger to be made again. */
+  readonly moves: readonly RegistryMove[];
+  readonly records: readonly RecreatedRecord[];
+  /** Moves that can be neither finished nor repeated: the registry does not know them, or later ones build on them. */
+  readonly unsettled: readonly string[];
+}
+
+export interface Survivors {
+  readonly lost: ReadonlySet<string>;
+  /** Index at which the recreated groups begin. */
+  readonly startIndex: number;
+  readonly surviving: readonly SurvivingRecord[];
+}
+
+type Move = Pick<RegistryMove, 'id' | 'from' | 'to' | 'range'>;
+
+/** Whether a surviving giver still has all rows of the move. */
+function hasRows(giver: SurvivingRecord | undefined): boolean {
+  return giver === undefined || giver.state === 'lifted' || (giver.state === 'fenced' && !giver.isDropping);
+}
+
+function given({ id: move, from: group, range }: Move, index: number): RecreatedRecord {
+  return { group, move, range, state: 'forgotten', index, fromFinalIndex: null };
+}
+
+function taken({ id: move, to: group, range }: Move, index: number, fromFinalIndex: number): RecreatedRecord {
+  return { group, move, range, state: 'owned', index, fromFinalIndex };
+}
+
+/** Moves that a surviving group cannot take back, and that the registry has not heard of. */
+function unknownMoves({ ledger, moves }: Registry, surviving: readonly SurvivingRecord[]): string[] {
+  const known = new Set([...ledger.map(({ move }) => move), ...moves.map(({ id }) => id)]);
+  const isFinal = ({ state, isDropping }: SurvivingRecord): boolean =>
+    ['owned', 'released', 'forgotten'].includes(state) || (state === 'fenced' && isDropping);
+  return surviving.flatMap((record) => (isFinal(record) && !known.has(record.move) ? record.move : []));
+}
+
+/**
+ * Makes both sides of each move of a lost group agree. The surviving side decides, even against the registry: rows that it has are kept,
+ * and an incomplete copy is never served.
+ */
+export function settleMoves(registry: Registry, { lost, startIndex, surviving }: Survivors): SettledMoves {
+  const byMove = new Map(surviving.map((record) => [`${record.group} ${record.move}`, record]));
+  const recordOf = (group: string, move: string): SurvivingRecord | undefined => byMove.get(`${group} ${move}`);
+  const survives = (id: string): boolean => !lost.has(id) && registry.groups.some((group) => group.id === id && group.state !== 'retired');
+  const records: RecreatedRecord[] = [];
+  const unsettled = lost.size === 0 ? [] : unknownMoves(registry, surviving);
+  const open = [...registry.moves];
+  for (const [at, row] of registry.ledger.entries()) {
+    const { move: id, from, to, range, epoch } = row;
+    const move = { id, from, to, range };
+    const isUntaken = lost.has(from) && survives(to) && recordOf(to, id)?.state !== 'owned';
+    const isUnreleased = lost.has(to) && survives(from) && hasRows(recordOf(from, id));
+    const isLast = (): boolean => ![...registry.ledger.slice(at + 1), ...registry.moves].some((later) => mayOverlap(later.range, range));
+    if ((isUntaken || isUnreleased) && isLast()) {
+      open.push({ ...move, epoch, phase: 'announced', abort: false });
+      continue;
+    }
+    if (isUntaken || (isUnreleased && recordOf(from, id) === undefined)) unsettled.push(id);
+    if (lost.has(from)) records.push(given(move, row.fromFinalIndex));
+    if (lost.has(to)) records.push(taken(move, row.toStartIndex, row.fromFinalIndex));
+  }
+  const moves = open.map((move): RegistryMove => {
+    const { id, from, to, phase } = move;
+    if (phase !== 'announced' || lost.has(from) === lost.has(to)) return move;
+    const record = recordOf(lost.has(from) ? to : from, id);
+    if (lost.has(from) && record?.state !== 'owned') return { ...move, abort: true };
+    if (record !== undefined && lost.has(from)) records.push(given(move, record.fromFinalIndex ?? 0));
+    else if (record !== undefined && !hasRows(record)) records.push(taken(move, startIndex - 1, record.index));
+    return move;
+  });
+  return { moves, records, unsettled };
+}
+
+/**
+ * Finds an element of a token that may stand for a write which was lost with a group: one from before the loss, of that group or of one
+ * from which the data had moved there.
+ *
+ * @param rows moves of the data that is read, in order
+ * @param isWhole whether `rows` are all moves into one group, instead of those of one namespace
+ */
+export function findLostElement(
+  token: Token,
+  { groups }: Pick<Registry, 'groups'>,
+  rows: readonly LedgerRow[],
+  isWhole: boolean,
+): { readonly element: TokenElement; readonly group: string } | null {
+  for (const [at, { to, toStartIndex }] of rows.entries()) {
+    for (const { startIndex, lineages, forks } of groups.find(({ id }) => id === to)?.losses ?? []) {
+      const leftAt = isWhole ? Infinity : (rows[at + 1]?.fromFinalIndex ?? Infinity);
+      if (leftAt < startIndex) continue;
+      const earlier = toStartIndex < startIndex ? rows.slice(0, at + 1).map(({ from }) => from) : [];
+      const element = token.find(
+        ({ group, history, index }) =>
+          (group === to || earlier.includes(group)) &&
+          (history === null ? index <= BigInt(forks[group] ?? 0) : lineages.includes(history.slice(9))),
+      );
+      if (element !== undefined) return { element, group: to };
+    }
+  }
+  return null;
+}
