@@ -32,7 +32,7 @@ export function toServiceError(error: unknown): ServiceError {
   if (error instanceof ReplicaUnavailableError) {
     return new ServiceError(
       'node-not-ready',
-      `the replica on this node cannot serve requests now: ${error.condition}`,
+      `the replica on this node cannot serve requests now: ${error.condition}. See /health/ready and the log of the node`,
       { retryAfterMs: 1000 },
       { cause: error },
     );
