@@ -1,8 +1,9 @@
 /** Creates the client of a command from the settings, the defaults of a local cluster, and the versions that earlier commands have seen. */
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { createClient } from '../../lib/client/create-client.ts';
 import { readFileIfAny } from '../../lib/client/node/atomic-file.ts';
 import { authoritiesIn } from '../../lib/client/node/certificate-authorities.ts';
+import { followFile } from '../../lib/client/node/followed-file.ts';
 import { tokenIn } from '../../lib/client/node/token-file.ts';
 import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import { clientTable } from '../config/client-table.ts';
@@ -35,6 +36,8 @@ export interface Connection {
   readonly endpoints: readonly string[];
   /** What identifies the credential: the API key, the token's file, or the saved session. */
   readonly key: string | null;
+  /** The file of the API key, if that is followed. It identifies the credential through a rotation. */
+  readonly keyFile: string | null;
   /** Holds the session of `login`, if that is the credential. */
   readonly jar: CookieJar;
   readonly output: OutputFormat | null;
@@ -65,7 +68,9 @@ export interface Reader {
 const WRITING: ReadonlySet<CommandKind> = new Set(['write', 'update', 'membership']);
 
 export async function connect({ flags, io, kind }: Pick<Run, 'flags' | 'io' | 'kind'>, reader: Reader | null = null): Promise<Connection> {
-  const { values } = await resolveClientSettings(flags, io);
+  const { values, files } = await resolveClientSettings(flags, io);
+  // A descriptor such as /dev/stdin or /dev/fd/63 gives each process another key.
+  const keyFile = files.key === undefined || /^\/(?:dev\/(?:stdin|fd\/)|proc\/)/.test(files.key) ? null : resolve(files.key);
   const endpoints = values.endpoint.length > 0 ? values.endpoint : localEndpoints(io.cwd);
   const tokenFile = values['token-file'];
   const jar = new CookieJar(values.key === null && tokenFile === null ? savedLogin(io.env, endpoints) : null);
@@ -85,7 +90,7 @@ export async function connect({ flags, io, kind }: Pick<Run, 'flags' | 'io' | 'k
     source: 'cli',
     headers: reader === null ? {} : { 'x-confman-client': reader.name },
     endpoints,
-    key: key ?? undefined,
+    key: keyFile === null ? (key ?? undefined) : followFile(keyFile, values.key ?? '', apiKeyIn),
     fetch: noting(jar.wrap(WRITING.has(kind) ? forwardingReads(fetch) : fetch), endpoints, met),
     session,
     onNotice: (notice) => {
@@ -104,6 +109,7 @@ export async function connect({ flags, io, kind }: Pick<Run, 'flags' | 'io' | 'k
     clientAt: (endpoint) => createClient({ ...options, endpoints: [endpoint] }),
     endpoints,
     key: typeof key === 'function' ? tokenFile : (key ?? jar.cookie),
+    keyFile,
     jar,
     output: values.output,
     read: {
@@ -132,6 +138,11 @@ export async function connect({ flags, io, kind }: Pick<Run, 'flags' | 'io' | 'k
       }
     },
   };
+}
+
+function apiKeyIn(text: string): string | null {
+  const key = text.trim();
+  return /^[\x21-\x7e]{16,}$/.test(key) ? key : null;
 }
 
 function callOptions(values: ClientValues, io: Io): WriteOptions {

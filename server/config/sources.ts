@@ -37,6 +37,8 @@ export interface Sources {
 export interface Resolved<T> {
   readonly values: Values<T>;
   readonly origins: { readonly [K in keyof T]: Origin };
+  /** For each secret that was given as `<name>-file`, that file. */
+  readonly files: { readonly [K in keyof T]?: string };
   /** CONFMAN_ variables that belong to no known setting. They are probably misspelt, but may be meant for something else. */
   readonly unknownVariables: readonly string[];
 }
@@ -62,6 +64,7 @@ export function describeOrigin(origin: Origin): string {
 interface Found {
   readonly text: string;
   readonly origin: Origin;
+  readonly file?: string;
 }
 
 /** Returns all names that a table allows: its settings, and `<name>-file` for each secret. */
@@ -82,9 +85,11 @@ export function resolveSettings<T extends SettingTable>(table: T, sources: Sourc
 
   const values: Record<string, unknown> = {};
   const origins: Record<string, Origin> = {};
+  const files: Record<string, string> = {};
   for (const [name, setting] of Object.entries(table)) {
     const found = findSetting(name, setting, layers, readText, faults);
     origins[name] = found?.origin ?? { kind: 'default' };
+    if (found?.file !== undefined) files[name] = found.file;
     values[name] = found === null ? setting.fallback : parseSetting(name, setting, found, faults);
   }
   if (faults.length > 0) throw new SettingsError(faults);
@@ -94,6 +99,7 @@ export function resolveSettings<T extends SettingTable>(table: T, sources: Sourc
   return {
     values: values as Values<T>,
     origins: origins as { readonly [K in keyof T]: Origin },
+    files,
     unknownVariables: unknownVariables.toSorted(),
   };
 }
@@ -177,7 +183,7 @@ function findSetting(
     if (byFile === null) continue;
     try {
       const text = readText(byFile.text);
-      return { text: secretIn(keepsMark ? text : text.replace(/^\ufeff/, '')), origin: byFile.origin };
+      return { text: secretIn(keepsMark ? text : text.replace(/^\ufeff/, '')), origin: byFile.origin, file: byFile.text };
     } catch (error) {
       faults.push(`${describeOrigin(byFile.origin)}: ${error instanceof Error ? error.message : String(error)}`);
       return null;

@@ -1,6 +1,7 @@
 /** Collects the trusted certificate authorities. The list that comes with Node.js lacks those that a company installs on its machines. */
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import * as tls from 'node:tls';
+import { followFile } from './followed-file.ts';
 
 /** Files in which systems keep their authorities: Debian and Alpine, Fedora and Red Hat, openSUSE, macOS and the BSDs. */
 const BUNDLES = [
@@ -33,24 +34,9 @@ function certificatesIn(path: string | undefined): readonly string[] {
 /** Certificates in PEM, or a function that returns the current ones. */
 export type Authorities = string | (() => string);
 
-/** Follows a file. While that is missing or has no certificate, as during its replacement, the earlier content stays. @throws if it is missing now */
+/** Follows a file of certificates. @throws if it is missing now */
 export function authoritiesIn(file: string): () => string {
-  let known = readFileSync(file, 'utf8');
-  let knownStamp = '';
-  return () => {
-    try {
-      // This runs before each request, so the file is read only when it has changed. A pipe can be read only once.
-      const stats = statSync(file);
-      const stamp = `${stats.ino} ${stats.size} ${stats.ctimeMs}`;
-      if (stamp === knownStamp || !stats.isFile()) return known;
-      const text = readFileSync(file, 'utf8');
-      knownStamp = stamp;
-      if (/-----END [\w ]*CERTIFICATE-----/.test(text)) known = text;
-    } catch {
-      // The next request tries again.
-    }
-    return known;
-  };
+  return followFile(file, readFileSync(file, 'utf8'), (text) => (/-----END [\w ]*CERTIFICATE-----/.test(text) ? text : null));
 }
 
 const contexts = new Map<string, tls.SecureContext>();

@@ -15,6 +15,8 @@ export interface LastKnownGoodOptions {
    * hash.
    */
   readonly scope: string;
+  /** Another name of the same identity, under which the file may have been written. */
+  readonly formerScope?: string | undefined;
   /** Largest total size of the answers in the file. The least recently used ones are removed first. */
   readonly bytesMax?: number | undefined;
   /** Time between a change and writing the file. */
@@ -114,9 +116,11 @@ export class LastKnownGood implements AnswerCache {
       const end = text.indexOf('\n');
       const answers = text.slice(end + 1, -1);
       const header: unknown = JSON.parse(text.slice(0, end));
-      const expected = { format, scope: sha256(this.#options.scope), checksum: sha256(answers) };
+      const { scope, formerScope = scope } = this.#options;
+      const checksum = sha256(answers);
+      const expected = [scope, formerScope].map((one) => JSON.stringify({ format, scope: sha256(one), checksum }));
       if (isOtherFormat(header)) throw new Error(`${this.#options.file} does not have format ${format}: it counts as empty`);
-      if (JSON.stringify(header) !== JSON.stringify(expected)) return [];
+      if (!expected.includes(JSON.stringify(header))) return [];
       // The checksum proves that `#encode` wrote this text.
       return JSON.parse(answers) as readonly KeptAnswer[];
     } catch (error) {

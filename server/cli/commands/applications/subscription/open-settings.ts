@@ -107,11 +107,14 @@ function openSavedState(
 ): SavedState {
   const stateFile = textOption(run, 'state');
   const home = stateDirectory(run.io.env);
+  const scopeOf = (credential: string | null): string =>
+    JSON.stringify([connection.endpoints.toSorted(), credential, namespaces, ...Object.keys(skipRestricted(run))]);
   return new SavedState({
     file: stateFile === undefined ? null : resolve(run.io.cwd, stateFile),
     directory: home === null ? null : join(home, 'settings'),
     enabled: run.options['state'] !== false && !live,
-    scope: JSON.stringify([connection.endpoints.toSorted(), connection.key, namespaces, ...Object.keys(skipRestricted(run))]),
+    scope: scopeOf(connection.keyFile ?? connection.key),
+    formerScope: connection.keyFile === null ? undefined : scopeOf(connection.key),
     consumer,
     onNotice,
   });

@@ -1,7 +1,7 @@
 /** The files of `run` and `render`: the client's last known good state, and markers for commands that are still owed. */
 import { createHash } from 'node:crypto';
-import { existsSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { replaceFile } from '../../../../../lib/client/node/atomic-file.ts';
 import { LastKnownGood } from '../../../../../lib/client/node/last-known-good.ts';
 import { storedSnapshot } from '../../../../../lib/client/view/source.ts';
@@ -19,6 +19,8 @@ export interface SavedStateOptions {
   readonly enabled: boolean;
   /** Endpoints, credential and namespaces. A state is used only for the same ones. */
   readonly scope: string;
+  /** The scope with the API key in place of its file, as releases up to 0.4.0 had it. Its files are taken over. */
+  readonly formerScope?: string | undefined;
   /** Identifies the program or the files, because a state that works for one consumer may break another. */
   readonly consumer: readonly string[];
   readonly onNotice: (text: string) => void;
@@ -42,16 +44,19 @@ export class SavedState implements AnswerCache {
   #hasFailed = false;
 
   constructor(options: SavedStateOptions) {
-    const { file, directory, enabled, scope, consumer } = options;
-    const pathOf = (name: string): string | null => (directory === null ? null : join(directory, `${sha256(name).slice(0, 32)}.json`));
+    const { file, directory, enabled, scope, formerScope, consumer } = options;
+    const pathsOf = (name: string): readonly string[] =>
+      directory === null ? [] : [JSON.stringify([name, consumer]), name].map((one) => join(directory, `${sha256(one).slice(0, 32)}.json`));
+    const paths = file === null ? pathsOf(scope) : [file];
     this.#options = options;
-    this.#path = file ?? pathOf(scope);
-    const paths = (file === null ? [pathOf(JSON.stringify([scope, consumer])), this.#path] : [file]).filter((path) => path !== null);
+    this.#path = paths.at(-1) ?? null;
+    if (file === null && formerScope !== undefined)
+      for (const [at, from] of pathsOf(formerScope).entries()) this.#takeOver(from, paths[at] ?? from);
     if (enabled && this.#path === null)
       options.onNotice('without a home directory, no values are kept for outages: use --state FILE or --no-state, or set XDG_STATE_HOME');
     const [own] = enabled ? paths : [];
     this.trial = new TrialMarker(own === undefined ? null : `${own}.trial`, (path, error) => this.#failed(path, error));
-    const common = { scope, bytesMax: Infinity, migrate: (text: string) => this.#migrate(text) };
+    const common = { scope, formerScope, bytesMax: Infinity, migrate: (text: string) => this.#migrate(text) };
     this.#files = enabled
       ? paths.map((path) => new LastKnownGood({ ...common, file: path, onError: (error) => this.#failed(path, error) }))
       : [];
@@ -95,10 +100,28 @@ export class SavedState implements AnswerCache {
     return `${this.#path}.${sha256(JSON.stringify([file, command])).slice(0, 16)}.pending`;
   }
 
+  /** Values are copied, because another process may be given the key itself. Markers are moved, because each counts once. */
+  #takeOver(from: string, to: string): void {
+    if (existsSync(to) || !existsSync(dirname(from))) return;
+    try {
+      for (const name of readdirSync(dirname(from)).filter((one) => one.startsWith(basename(from)))) {
+        const suffix = name.slice(basename(from).length);
+        if (suffix === '') replaceFile(to, readFileSync(from, 'utf8'));
+        else if (/\.(?:trial|pending)$/.test(suffix)) renameSync(from + suffix, to + suffix);
+      }
+    } catch (error) {
+      this.#failed(to, error);
+    }
+  }
+
   #migrate(text: string): readonly KeptAnswer[] | null {
     if (!text.startsWith('{"format":1,')) return null;
     const { scope, sha256: checksum, content } = JSON.parse(text) as Readonly<Record<'scope' | 'sha256' | 'content', string>>;
-    if (scope !== sha256(this.#options.scope) || checksum !== sha256(content)) return [];
+    if (
+      ![this.#options.scope, this.#options.formerScope].some((one) => one !== undefined && sha256(one) === scope) ||
+      checksum !== sha256(content)
+    )
+      return [];
     const { savedAt, settings, pending } = JSON.parse(content) as Format1;
     for (const command of pending) this.setOwed(null, command, true);
     // The file is rewritten, so that its commands do not become owed a second time.

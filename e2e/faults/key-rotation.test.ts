@@ -1,0 +1,69 @@
+/** An API key file is replaced, and the old key revoked, under running clients. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { RealCluster } from '../cluster/cluster.ts';
+import type { NodeProcess } from '../cluster/node-process.ts';
+import { until } from '../cluster/until.ts';
+import { CLI } from '../rollouts/fleet.ts';
+
+const PROGRAM = [process.execPath, '-e', 'console.log(`V=${process.env.V}`); process.stdin.on("end", process.exit).resume()'];
+
+async function service() {
+  const cluster = await RealCluster.start({ nodes: 1 });
+  onTestFinished(async () => cluster.stop());
+  const node = cluster.nodes[0] as NodeProcess;
+  await cluster.put(node, 'shop', 'V', 'first');
+  const createKey = async (name: string) =>
+    (await cluster.api(node, '/keys', { method: 'POST', body: { name, role: 'viewer' } })).json as { id: string; secret: string };
+  const run = (credential: Readonly<Record<string, string>>, flags: readonly string[] = []) => {
+    const env = { CONFMAN_ENDPOINT: node.url, XDG_STATE_HOME: cluster.folder, ...credential } as unknown as NodeJS.ProcessEnv;
+    const child = spawn(process.execPath, [CLI, 'run', '-n', 'shop', '--min-uptime', '100ms', ...flags, '--', ...PROGRAM], { env });
+    const closed = once(child, 'close');
+    const stop = async (): Promise<void> => {
+      child.kill();
+      await closed;
+    };
+    onTestFinished(stop);
+    let said = '';
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (said += chunk.toString()));
+    const runsWith = async (value: string) =>
+      until(`the program runs with ${value}`, () => said.includes(`V=${value}\n`) || expect.unreachable(said));
+    return { stop, runsWith };
+  };
+  const settings = join(cluster.folder, 'confman', 'settings');
+  const saved = async (value: string, files: () => readonly string[] = () => readdirSync(settings).map((name) => join(settings, name))) =>
+    until(`${value} is saved`, () => files().length > 0 && files().every((file) => readFileSync(file, 'utf8').includes(value)));
+  return { cluster, node, createKey, run, saved, keyFile: join(cluster.folder, 'key') };
+}
+
+test('run follows its key file, and starts from its last known good values with the new key', async () => {
+  const { cluster, node, createKey, run, saved, keyFile } = await service();
+  const [old, next] = [await createKey('old'), await createKey('next')];
+  writeFileSync(keyFile, `${old.secret}\n`);
+  const client = run({ CONFMAN_KEY_FILE: keyFile });
+  await client.runsWith('first');
+
+  writeFileSync(keyFile, `${next.secret}\n`);
+  expect((await cluster.api(node, `/keys/${old.id}`, { method: 'DELETE' })).status).toBeLessThan(300);
+  await cluster.put(node, 'shop', 'V', 'second');
+  await client.runsWith('second');
+
+  await saved('second');
+  await Promise.all([client.stop(), node.kill()]);
+  expect(await run({ CONFMAN_KEY_FILE: keyFile }).runsWith('second')).toBe(true);
+});
+
+test.each(['by default', 'in --state'])('values that were saved under the key itself, %s, are found by its file', async (where) => {
+  const { cluster, node, createKey, run, saved, keyFile } = await service();
+  const state = join(cluster.folder, 'state.json');
+  const flags = where === 'by default' ? [] : ['--state', state];
+  const { secret } = await createKey('only');
+  writeFileSync(keyFile, secret);
+  const client = run({ CONFMAN_KEY: secret }, flags);
+  await saved('first', where === 'by default' ? undefined : () => [state]);
+  await Promise.all([client.stop(), node.kill()]);
+  expect(await run({ CONFMAN_KEY_FILE: keyFile }, flags).runsWith('first')).toBe(true);
+});
