@@ -28,6 +28,7 @@ import { assert } from '../../kernel/assert.ts';
 import { debounce, settledAtMs } from './debounce.ts';
 import { noEvidence } from './evidence.ts';
 import type { Failure } from '../../contract/instances.ts';
+import { onDelayed, originAfter, retreat } from './origin.ts';
 import { end, leave, onDraining, onEnded, onStays, onToldToEnd } from './shutdown.ts';
 import type { Step, Supervisor, SupervisorEffect, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
 import {
@@ -146,7 +147,7 @@ function react<W extends Wanted>(state: Supervisor<W>, event: SupervisorEvent<W>
     case 'permitted':
       return [onPermitted(state), []];
     case 'delayed':
-      return [{ ...state, isHeld: event.isHeld }, []];
+      return [onDelayed(state, event.isHeld), []];
     case 'loaded':
       return onLoaded(state, nowMs, options);
     case 'not-loaded':
@@ -227,13 +228,6 @@ function advance<W extends Wanted>(state: Supervisor<W>, nowMs: number, options:
   return andThen(confirmed, (next) => switchToTarget(retreat(next), nowMs, options));
 }
 
-/** A failing program does not wait after a rollback, so it returns to its origin as after a rejection. */
-function retreat<W extends Wanted>(state: Supervisor<W>): Supervisor<W> {
-  const { origin, current, offered } = state;
-  const returns = origin !== null && current.candidate !== undefined && offered.candidate === undefined && isFailing(state);
-  return returns ? { ...state, origin: { ...origin, isReturning: true } } : state;
-}
-
 /** If the program would get what it has, it is up to date without a switch. */
 function adopt<W extends Wanted>(state: Supervisor<W>, options: SupervisorOptions): Step<W> {
   const target = targetOf(state, options);
@@ -311,14 +305,4 @@ function load<W extends Wanted>(state: Supervisor<W>, wanted: W, starts: boolean
     killAtMs: null,
   };
   return [next, [{ type: starts ? 'start' : 'reload', wanted, isNew: isNew(next), fallback: fallbackCause(next), keepsChecks }]];
-}
-
-/** The value of `origin` once the program has `next`. */
-function originAfter<W extends Wanted>(state: Supervisor<W>, next: W, options: SupervisorOptions): Supervisor<W>['origin'] {
-  const { current, origin, evidence } = state;
-  if (next.candidate === undefined) return origin?.isReturning === true ? origin : null;
-  const serves = !isFailing(state) && (options.checked ? evidence.hasPassed : evidence.uptimeAtMs !== null);
-  if (current.candidate !== undefined || current.files === '' || !(serves || state.isHeld)) return origin;
-  const published = targetOf({ ...state, offered: next.candidate.published }, options);
-  return options.unpaced !== true && needsSwitch(state, published, options) ? { ran: current, isReturning: false } : null;
 }

@@ -1,0 +1,39 @@
+/** The transitions of the machine in `machine.ts` that keep the end of a candidate from uncovering values that may be held back. */
+import { ID_SEPARATOR } from '../view/merge.ts';
+import type { Supervisor, SupervisorOptions, Wanted } from './types.ts';
+import { isFailing, needsSwitch, same, targetOf } from './values.ts';
+
+const rolloutsOf = ({ candidate }: Wanted): readonly string[] => candidate?.ids.flatMap((id) => id.split(ID_SEPARATOR)) ?? [];
+
+/** The value of `origin` once the program has `next`. */
+export function originAfter<W extends Wanted>(state: Supervisor<W>, next: W, options: SupervisorOptions): Supervisor<W>['origin'] {
+  const { current, origin, evidence, isAccepted, isHeld } = state;
+  // A return to a fallback that would happen anyway must not delay a fix.
+  if (next.candidate === undefined)
+    return origin?.isReturning === true && targetOf({ ...state, origin: null }, options) !== origin.ran ? origin : null;
+  if (current.candidate !== undefined || current.files === '' || options.unpaced === true) return origin;
+  const { published } = next.candidate;
+  const serves = !isFailing(state) && (options.checked ? evidence.hasPassed : evidence.uptimeAtMs !== null);
+  if (serves || isAccepted || isHeld) return needsSwitch(state, published, options) ? { ran: current, isReturning: false } : null;
+  // The candidate interrupts a switch, so the program may never have run `current`.
+  return isFailing(state) && current !== state.lastKnownGood ? origin : lastWorking(state, published);
+}
+
+/** A program that is held back while it has a candidate needs other values than the published ones to return to. */
+export function onDelayed<W extends Wanted>(state: Supervisor<W>, isHeld: boolean): Supervisor<W> {
+  const { current, offered, origin } = state;
+  const needsOrigin = isHeld && origin === null && current.candidate !== undefined;
+  return { ...state, isHeld, origin: needsOrigin ? lastWorking(state, offered.candidate?.published ?? offered) : origin };
+}
+
+function lastWorking<W extends Wanted>({ lastKnownGood, hasWorked }: Supervisor<W>, published: W): Supervisor<W>['origin'] {
+  return hasWorked && lastKnownGood !== null && !same(lastKnownGood, published) ? { ran: lastKnownGood, isReturning: false } : null;
+}
+
+/** A program that is failing, or still has its permit, does not wait after a rollback. So it returns to its origin as after a rejection. */
+export function retreat<W extends Wanted>(state: Supervisor<W>): Supervisor<W> {
+  const { origin, current, offered, permit } = state;
+  if (origin === null || !(isFailing(state) || permit?.state === 'used')) return state;
+  const hasEnded = rolloutsOf(current).some((id) => !rolloutsOf(offered).includes(id));
+  return hasEnded && !same(current, offered) ? { ...state, origin: { ...origin, isReturning: true } } : state;
+}
