@@ -14,6 +14,8 @@ export interface LayerParts {
   readonly exchange: Exchange;
   readonly options: SubscribeOptions;
   readonly closed: AbortSignal;
+  /** Where the count of its snapshots begins. */
+  readonly pacedChanges: number;
   readonly onChange: (layer: Layer, changes: readonly EntryChange[]) => void;
   /** Called with a new list, just before it replaces the entries. */
   readonly onList: (loaded: Loaded) => void;
@@ -31,7 +33,7 @@ export class Layer {
 
   constructor({ exchange, options, closed: viewClosed, onList, onStatus, onReject, ...parts }: LayerParts, { source, loaded }: Listed) {
     const { namespace } = loaded.snapshot;
-    const state = new NamespaceState(loaded.snapshot);
+    const state = new NamespaceState(loaded.snapshot, parts.pacedChanges);
     const instance = isInstance(options) ? instanceId(exchange, namespace) : '';
     const checked = options.healthy !== undefined || options.checked;
     const headers = instance === '' ? undefined : instanceHeaders(instance, { ...options, checked });

@@ -18,7 +18,7 @@ import type { Listed, Loaded } from './source.ts';
 import { type EntryChange, type Snapshot, differences } from './state.ts';
 import type { Trial } from './trial.ts';
 
-interface LayersParts extends Omit<LayerParts, 'onChange' | 'onList'> {
+interface LayersParts extends Omit<LayerParts, 'onChange' | 'onList' | 'pacedChanges'> {
   readonly onChange: (changes: readonly EntryChange[]) => void;
 }
 
@@ -54,6 +54,8 @@ export class Layers {
   #barrier: Barrier | null = null;
   #isLeaving = false;
   #relinks = 0;
+  /** Above the count of every closed layer, because a program may still run the values of a source that is linked again. */
+  #pacedChanges = 0;
   #known: Tokens | null = null;
 
   constructor(parts: LayersParts, first: Listed) {
@@ -197,7 +199,7 @@ export class Layers {
 
   #open(listed: Listed): Layer {
     const onChange = (layer: Layer, changes: readonly EntryChange[]): void => this.#changed(layer, changes);
-    return new Layer({ ...this.#parts, onChange, onList: (loaded) => this.#relink(loaded) }, listed);
+    return new Layer({ ...this.#parts, pacedChanges: this.#pacedChanges, onChange, onList: (loaded) => this.#relink(loaded) }, listed);
   }
 
   #relink({ sources }: Loaded): void {
@@ -207,7 +209,10 @@ export class Layers {
     this.#sources = sources.flatMap((one) =>
       typeof one === 'string' ? before.filter(({ namespace }) => namespace === one) : this.#open(one),
     );
-    for (const layer of before) if (!this.#sources.includes(layer)) layer.close();
+    for (const layer of before.filter((one) => !this.#sources.includes(one))) {
+      this.#pacedChanges = Math.max(this.#pacedChanges, (layer.state.head.pacedChanges ?? 0) + 1);
+      layer.close();
+    }
     // The new links may rely on writes that a stream has yet to deliver, and a key may have moved between the lists of two layers.
     const isOther = before.length !== this.#sources.length || before.some((layer, at) => layer !== this.#sources[at]);
     if (isOther && this.#sources.length > 0) this.#hold([`\0${++this.#relinks}`], this.#own);

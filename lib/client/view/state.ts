@@ -60,9 +60,9 @@ export class NamespaceState {
   #changeToken: string | null;
   #snapshot: (Omit<Snapshot, 'confirmedAtMs'> & { confirmedAtMs: number }) | null = null;
 
-  constructor({ entries, ...head }: Snapshot) {
+  constructor({ entries, ...head }: Snapshot, pacedChanges = 0) {
     this.#entries = new Map(entries);
-    this.#head = { ...head, pacedChanges: 0 };
+    this.#head = { ...head, pacedChanges };
     this.#changeToken = head.token;
   }
 

@@ -1,6 +1,7 @@
 /** The administrator of a source removes links that she cannot see. */
 import { beforeEach, expect, test } from 'vitest';
 import type { ConfmanClient } from '../../../lib/client/create-client.ts';
+import { pacedParts } from '../../../lib/client/switch.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
 const { bed, client, keyOf } = linksFixture();
@@ -77,4 +78,15 @@ test.each([{}, { emergency: false }])('a ban on emergencies holds, unless no val
   const options = { unlink: true, emergency: 'leak', confirm: true };
   await expect(owner().policies.put('shared', { ...NARROWED, ...strict }, options)).rejects.toThrow('emergency changes are not allowed');
   expect((await owner().policies.put('shared', { sharedWith: ['shop'], ...strict }, options)).data.unlinked?.altered).toEqual([]);
+});
+
+test('a write to a source that was unlinked meanwhile may need a permit', async () => {
+  const view = await client().subscribe('search');
+  const running = view.snapshot();
+  await client().policies.put('search', {}, { confirm: 'shared' });
+  await view.catchUp();
+  await client().config.put('shared', 'broker', { value: 'rotated' });
+  await client().policies.put('search', LINKED);
+  await view.catchUp();
+  expect(pacedParts({ from: [running], to: [view.snapshot()] })).toContainEqual({ namespace: 'shared', keys: ['broker'] });
 });
