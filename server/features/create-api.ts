@@ -161,7 +161,7 @@ function runtimeOf(
   const dispatcher = new Dispatcher(access, stopping);
   const selections = new Selections(access, access.groupClient(stopping));
   const instances = new Instances(engine, readers, tickMs);
-  const restarts = new RestartNode({ ...access, sources, instances }, settings.streamsMax, stopping, () => readers.touch());
+  const restarts = new RestartNode({ ...access, sources, instances, selections }, settings.streamsMax, stopping, () => readers.touch());
   const services: RolloutServices = {
     ...access,
     checkWrite,

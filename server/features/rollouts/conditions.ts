@@ -1,7 +1,10 @@
 /** Joins what the coordinator of permits knows about processes to their streams. Pure. */
 import { failureText } from '../../../lib/contract/instances.ts';
 import type { UnavailableInstance } from '../../../lib/contract/schemas/rollouts.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { type Condition, type Connected, firstOf } from './observation.ts';
+
+type Named = Pick<Connected, 'name' | 'condition'>;
 
 /** Of several conditions of one process, the first in this order counts. */
 const ORDER: readonly Condition['state'][] = ['failing', 'held', 'waiting', 'unready', 'switching'];
@@ -20,12 +23,23 @@ export function withConditions(connected: readonly Connected[], conditions: read
   return connected.map((one) => (byProcess.has(one.process) ? { ...one, condition: byProcess.get(one.process) } : one));
 }
 
-export function isDown({ condition }: Connected): boolean {
+export function isDown({ condition }: Named): boolean {
   return condition?.state === 'failing' || condition?.state === 'unready';
 }
 
 export function isQueued({ condition }: Connected): boolean {
   return condition?.state === 'waiting' || condition?.state === 'held';
+}
+
+/** The instances that are down in the services of queued ones, connected or not. The processes of one that restarts count once. */
+export function downBeside(queued: readonly Connected[], conditions: readonly Condition[]): readonly Named[] {
+  const processes = new Set(queued.map(({ process }) => process));
+  const poolOf = ({ namespace, service }: Condition): string => `${namespace} ${service}`;
+  const pools = new Set(conditions.filter(({ process }) => processes.has(process)).map(poolOf));
+  const down = inOrder(conditions)
+    .map((condition) => ({ name: condition.name, condition }))
+    .filter((one) => isDown(one) && pools.has(poolOf(one.condition)));
+  return [...groupBy(down, ({ name }) => name).values()].flatMap((all) => all.slice(0, 1));
 }
 
 /** Lists each instance once per namespace, for the longest time that it has been unavailable. */
@@ -41,7 +55,7 @@ export function unavailableOf(conditions: readonly Condition[]): UnavailableInst
 }
 
 /** Such as "web-2 is down (the HTTP probe returned status 500)". */
-export function downText(down: readonly Connected[]): string {
+export function downText(down: readonly Named[]): string {
   const [first] = down;
   const { failure, state } = first?.condition ?? {};
   const since = state === 'failing' && down.length === 1 ? ', independently of this rollout' : '';

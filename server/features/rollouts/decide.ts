@@ -13,7 +13,7 @@ const RECONNECT_MS = 10_000;
 
 export function decide(before: Timers | null, seen: Observation): readonly [Timers, Decision | null] {
   const last = before?.id === seen.head.id && seen.nowMs - before.observedMs <= GAP_MS ? before : null;
-  const excused = excusedOf(seen, before?.id === seen.head.id ? before.excused : undefined);
+  const excused = excusedOf(seen, before?.id === seen.head.id ? before.excused : seen.excused);
   const services = tally(seen, excused);
   const timers = observe(last, services, excused, seen);
   const failed = ofRollout(seen) ?? ofInstances(services, timers, seen);

@@ -23,6 +23,8 @@ interface Question {
   readonly id: string | null;
   /** Asks for nothing but the report of this instance. */
   readonly instance?: string;
+  /** The driver's `Timers.excused`, which every node keeps for its successor. */
+  readonly excused?: readonly string[] | undefined;
 }
 
 /** A name under which readers take no part in rollouts, with how many use Consul's protocol. */
@@ -39,12 +41,14 @@ interface NodeCensus {
   readonly stopped?: readonly string[];
   /** Only the coordinator of permits knows these. */
   readonly conditions?: readonly Condition[];
+  readonly excused?: readonly string[] | undefined;
   readonly layering?: ReturnType<Readers['layering']>;
   /** Only the driver knows this. */
   readonly progress: { readonly stageSequence: number; readonly bakeRemainingMs: number | null; readonly silent: readonly string[] } | null;
 }
 
-export interface Census extends Pick<Observation, 'connected' | 'reports' | 'missing'>, Pick<NodeCensus, 'otherReaders' | 'progress'> {
+export interface Census
+  extends Pick<Observation, 'connected' | 'conditions' | 'excused' | 'reports' | 'missing'>, Pick<NodeCensus, 'otherReaders' | 'progress'> {
   readonly consulReaders: number;
   /** Streams that follow the namespace as a source, by consumer. */
   readonly inheriting: ReadonlyMap<string, number>;
@@ -136,6 +140,7 @@ export class Instances {
   readonly #stopped = new Set<{ readonly namespace: string; readonly process: string; readonly atMs: number }>();
   /** By namespace, the one with the oldest last report first. */
   readonly #reports = new Map<string, { readonly id: string; readonly atMs: number; readonly byInstance: Map<string, Report> }>();
+  readonly #excused = new Map<string, { readonly id: string; readonly instances: readonly string[] }>();
 
   constructor(engine: Engine, readers: Readers, tickMs: () => number) {
     this.#engine = engine;
@@ -210,13 +215,12 @@ export class Instances {
     );
     const oldestFirst = parts.flatMap(({ reports }) => reports).toSorted((a, b) => b[2] - a[2]);
     const streams = [...new Map(parts.flatMap((part) => part.connected).map((one) => [one.instance, one])).values()];
-    const connected = withConditions(
-      streams,
-      parts.flatMap(({ conditions = [] }) => conditions),
-      question.namespace,
-    );
+    const conditions = parts.flatMap((part) => part.conditions ?? []);
+    const connected = withConditions(streams, conditions, question.namespace);
     return {
       connected,
+      conditions,
+      excused: new Set(parts.flatMap(({ excused = [] }) => excused)),
       // Ages count from the question, so a report never seems newer than it is.
       reports: new Map(oldestFirst.map(([instance, status, ageMs, failure]) => [instance, { status, atMs: askedMs - ageMs, failure }])),
       missing,
@@ -241,7 +245,17 @@ export class Instances {
     return { status: 200, headers: {}, body: new TextEncoder().encode(JSON.stringify(this.#local(question))) };
   }
 
-  #local({ namespace, id, instance }: Question): NodeCensus {
+  /** Keeps what a driver says about excused instances, and returns it to one that says nothing. */
+  #exchangeExcused({ namespace, id, excused }: Question): readonly string[] | undefined {
+    const known = this.#excused.get(namespace);
+    if (excused === undefined || id === null) return known?.id === id ? known.instances : undefined;
+    if (excused.length === 0) this.#excused.delete(namespace);
+    else this.#excused.set(namespace, { id, instances: excused });
+    return undefined;
+  }
+
+  #local(question: Question): NodeCensus {
+    const { namespace, id, instance } = question;
     const nowMs = this.#tickMs();
     const told = (one: string, { status, atMs, failure }: Report): NodeCensus['reports'][number] =>
       failure === undefined ? [one, status, Math.ceil(nowMs - atMs)] : [one, status, Math.ceil(nowMs - atMs), failure];
@@ -273,7 +287,8 @@ export class Instances {
     }
     const [known, timers] = [this.#reports.get(namespace), this.timers.get(namespace)];
     const reports = [...(known?.id === id ? known.byInstance : [])].map(([one, report]) => told(one, report));
-    if (timers?.id !== id) return { connected, conditions, reports, otherReaders: 0, progress: null };
+    const excused = this.#exchangeExcused(question);
+    if (timers?.id !== id) return { connected, conditions, excused, reports, otherReaders: 0, progress: null };
     const endMs = timers.bakeEndMs ?? Infinity;
     const bakeRemainingMs = endMs === Infinity ? null : Math.max(0, Math.ceil(endMs - nowMs));
     return {

@@ -103,7 +103,9 @@ export class RolloutJob {
     const { head } = rollout;
     if (driven.health?.id !== head.id) driven.health = new HealthMonitor(this.#services, head, this.#stopping);
     const askedMs = sources.tickMs();
-    const census = await instances.census(systemCall(this.#stopping), { namespace, id: head.id });
+    const before = instances.timers.get(namespace);
+    const excused = before?.id === head.id ? [...before.excused] : undefined;
+    const census = await instances.census(systemCall(this.#stopping), { namespace, id: head.id, excused });
     // If this process was suspended during the census, its reports are too old to judge by.
     if (sources.tickMs() - askedMs > REPORT_MS) return false;
     const [timers, decision] = decide(instances.timers.get(namespace) ?? null, {

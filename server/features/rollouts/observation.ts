@@ -49,6 +49,10 @@ export interface Observation {
   readonly head: RolloutHead;
   readonly instances: ReadonlyMap<string, InstanceRow>;
   readonly connected: readonly Connected[];
+  /** Those of all processes, also of killed ones that still count against `maxUnavailable`. */
+  readonly conditions?: readonly Condition[] | undefined;
+  /** `Timers.excused` of the previous driver. */
+  readonly excused?: ReadonlySet<string> | undefined;
   readonly reports: ReadonlyMap<string, Report>;
   /** Nodes that did not respond. */
   readonly missing: readonly string[];

@@ -1,7 +1,7 @@
 /** Takes a running rollout through its stages. Each service has its own stage, so one that appears late still begins with a canary. */
 import { UNNAMED_SERVICE, failureText } from '../../../lib/contract/instances.ts';
 import { SELECTED_MAX, planMs } from '../../../lib/contract/rollouts.ts';
-import { downText, isDown } from './conditions.ts';
+import { downBeside, downText, isDown } from './conditions.ts';
 import { type Connected, type Decision, type Observation, type Timers, firstOf, instancesText, processCount, stop } from './observation.ts';
 import { type Target, limitOf, pick } from './pick.ts';
 import { type Service, hasServices, ofService, sum, totalOf } from './tally.ts';
@@ -202,8 +202,10 @@ export function progress(services: readonly Service[], timers: Timers, seen: Obs
   const down = blockers(isProbing(timers, seen) && timers.active.size > 0 ? standings.map((one) => ({ ...one, quota: 0 })) : standings);
   if (down.length > 0)
     return blocked(downText(down), timers.bakeEndMs !== null && timers.bakeEndMs <= nowMs ? timers.bakeEndMs : 0, timers, seen);
-  // Whoever has the permits takes no part in this rollout, or is a client that names no process.
   const queued = services.flatMap((service) => service.queued);
+  const disconnected = downBeside(queued, seen.conditions ?? []);
+  if (disconnected.length > 0) return blocked(downText(disconnected), 0, timers, seen);
+  // Whoever has the permits takes no part in this rollout, or is a client that names no process.
   if (queued.length > 0)
     return blocked(
       `${firstOf(queued[0]?.name, queued.length)} got no restart permit within ${head.plan.timeout}; "confman rollout status" names who is in the way`,

@@ -14,6 +14,8 @@ const BATCH_MAX = 1000;
 const CONTACT_MS = 5000;
 /** Interval at which the limits of waiting instances are looked up again. */
 const REVIEW_MS = 500;
+/** Time in which an instance that goes on waiting sends its next request. */
+const GAP_MS = 1000;
 
 export interface AgentPorts {
   /** Unique among all nodes and their restarts. */
@@ -54,6 +56,8 @@ export class PermitAgent {
   readonly #ports: AgentPorts;
   readonly #pending = new Map<number, Pending>();
   readonly #unsent = new Map<number, Ask>();
+  /** By instance, the requests that have just ended with the state that it knew. */
+  readonly #between = new Map<string, OpenRequest>();
   #lastId = 0;
   #epoch = '';
   #isRunning = false;
@@ -63,9 +67,9 @@ export class PermitAgent {
     this.#ports = ports;
   }
 
-  /** The open requests of instances that know that they wait, or are held back. */
+  /** The requests of instances that know that they wait, or are held back. */
   get waiting(): readonly OpenRequest[] {
-    return [...this.#pending.values()].filter(({ ask }) => isWaiting(ask));
+    return [...this.#pending.values(), ...this.#between.values()].filter(({ ask }) => isWaiting(ask));
   }
 
   /** Resolves when the state differs from the one that the instance knows, or after `waitMs`. @throws ServiceError without a leader */
@@ -100,13 +104,24 @@ export class PermitAgent {
       releases.push(() => clearTimeout(timer), ...[gone, stopping].map((signal) => onAbort(signal, () => settle(null))));
       this.#pending.set(id, pending);
       this.#queue(id, ask);
-      if (waits) onChange();
+      const hasWaited = !isAvailability(ask.status) && this.#between.delete(ask.instance);
+      if (waits || hasWaited) onChange();
     });
     for (const release of releases) release();
     this.#pending.delete(id);
     this.#unsent.delete(id);
+    if (waits && state === ask.status) this.#bridge(request);
     if (waits) onChange();
     return state;
+  }
+
+  /** Keeps an instance in the status between two of its requests. */
+  #bridge(request: OpenRequest): void {
+    const { instance } = request.ask;
+    this.#between.set(instance, request);
+    setTimeout(() => {
+      if (this.#between.get(instance) === request && this.#between.delete(instance)) this.#ports.onChange();
+    }, GAP_MS).unref();
   }
 
   /** Withdraws an instance, without waiting. If that gets lost, its lease expires. */

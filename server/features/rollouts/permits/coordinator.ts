@@ -143,6 +143,7 @@ export class Coordinator {
       if (ticket.phase !== 'offered' || this.#holdsOf(ticket).length > 0) this.#consider(ticket);
     } else if (status === 'switching') {
       if (ticket.phase !== 'overdue') this.#move(ticket, 'switching');
+      this.#holds.cover(ask, this.#nowMs);
       // What worked before a candidate says nothing about the return from it.
       for (const { pool, claim } of ticket.places) if (claim.kind === 'candidate') pool.proven.clear();
     } else if (status === 'unready' || status === 'failing') this.#move(ticket, 'down');
@@ -228,8 +229,10 @@ export class Coordinator {
   }
 
   #hasRoom({ pool, claim }: Place): boolean {
-    // Instances that take no part in rollouts are known only by their requests.
-    return pool.unavailable.size < unavailableLimit(claim.max, this.#sizes.get(pool.namespace)?.get(pool.service) ?? pool.members.size);
+    const sizes = this.#sizes.get(pool.namespace);
+    // Tickets outlast killed processes, so they give the size only of a service that takes no part in rollouts.
+    const size = sizes === undefined ? 1 : (sizes.get(pool.service) ?? pool.members.size);
+    return pool.unavailable.size < unavailableLimit(claim.max, size);
   }
 
   #mayGo(ticket: Ticket): boolean {

@@ -13,6 +13,8 @@ export interface KnownHold {
   stored: Hold | null;
   /** When an instance was last held back by it, or else when it became known. */
   usedMs: number;
+  /** When a candidate, or the return from one, last kept an instance from asking for its values. A new coordinator has to assume that. */
+  coveredMs: number | null;
   /** `recovered`: its values have worked after all. `replaced`: other values have. */
   outcome: 'recovered' | 'replaced' | null;
 }
@@ -35,7 +37,7 @@ export class Holds {
   add(hold: NewHold, nowMs: number): void {
     const key = keyOf(hold.namespace, hold);
     if (this.#known.has(key) || this.all.filter((one) => one.hold.callerId === hold.callerId).length >= PER_CALLER_MAX) return;
-    this.#known.set(key, { hold, stored: null, usedMs: nowMs, outcome: null });
+    this.#known.set(key, { hold, stored: null, usedMs: nowMs, coveredMs: null, outcome: null });
   }
 
   /** Takes over the replicated holds. @returns whether any has begun or ended */
@@ -45,8 +47,17 @@ export class Holds {
     for (const [key] of ended) this.#known.delete(key);
     const before = this.#known.size;
     for (const [key, row] of stored)
-      this.#known.set(key, { usedMs: nowMs, outcome: null, ...this.#known.get(key), hold: row, stored: row });
+      this.#known.set(key, { usedMs: nowMs, coveredMs: nowMs, outcome: null, ...this.#known.get(key), hold: row, stored: row });
     return ended.length > 0 || this.#known.size > before;
+  }
+
+  /** Notes that an instance switches to a candidate or from one, which may have overridden held values. */
+  cover({ service, claims }: Ask, nowMs: number): void {
+    for (const known of this.#known.values()) {
+      const { hold } = known;
+      const kind = hold.service === service ? claims.find(({ namespace }) => namespace === hold.namespace)?.kind : undefined;
+      if (kind === 'candidate' || (kind === 'rollback' && known.coveredMs !== null)) known.coveredMs = nowMs;
+    }
   }
 
   /** Notes that an instance is healthy with its new values. */

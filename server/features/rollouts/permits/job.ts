@@ -1,5 +1,6 @@
 /** Runs the coordinator on the leader of `default`: it supplies the holds and the sizes of services, and stores what it decides. */
 import { SERVICES_LEVEL } from '../../../../lib/contract/command-levels.ts';
+import { isActive } from '../../../../lib/contract/rollouts.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import type { GroupClient } from '../../../jobs/group-client.ts';
 import type { Services } from '../../../services/context.ts';
@@ -8,6 +9,7 @@ import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
 import type { Hold } from '../../../state/types.ts';
 import type { Instances } from '../instances.ts';
 import { type Condition, processCount } from '../observation.ts';
+import type { Selections } from '../selections.ts';
 import { writeLimit } from './claims.ts';
 import { Coordinator, GRACE_MS } from './coordinator.ts';
 import type { KnownHold } from './holds.ts';
@@ -19,7 +21,10 @@ const UNUSED_MS = 10_000;
 const CHECK_MS = 1000;
 const MARKS_MAX = 10_000;
 
-type Parts = Pick<Services, 'engine' | 'rules' | 'map' | 'sources' | 'groupClient'> & { readonly instances: Instances };
+type Parts = Pick<Services, 'engine' | 'rules' | 'map' | 'sources' | 'groupClient'> & {
+  readonly instances: Instances;
+  readonly selections: Selections;
+};
 
 /** What belongs to one term of the leader. */
 interface Term {
@@ -153,13 +158,27 @@ export class PermitJob {
 
   async #end(known: KnownHold, nowMs: number): Promise<void> {
     const { namespace, service, values } = known.hold;
-    const reason = await this.#reasonToEnd(known, nowMs - known.usedMs);
+    const reason = await this.#reasonToEnd(known, nowMs);
     if (reason !== null)
       await this.#ports.propose(CLUSTER_GROUP, { type: 'release-restarts', holds: { namespace, service, values }, reason });
   }
 
-  async #reasonToEnd({ hold, stored, outcome }: KnownHold, unusedMs: number): Promise<string | null> {
-    if (outcome === 'recovered') return 'the values have worked after all';
+  /** Whether a rollback may yet uncover the held values. Instances that run a candidate in their place do not ask for them. */
+  async #isCovered(known: KnownHold, nowMs: number): Promise<boolean> {
+    const { hold, coveredMs } = known;
+    if (coveredMs === null || hold.kind !== 'write' || writeLimit(this.#parts, hold.namespace) === null) return false;
+    const selection = await this.#parts.selections.latest(hold.namespace);
+    const state = selection?.rollout?.head.state;
+    if (selection !== null && !isActive(state)) return state === 'rolled-back' && nowMs - coveredMs < UNUSED_MS;
+    known.coveredMs = nowMs;
+    return true;
+  }
+
+  async #reasonToEnd(known: KnownHold, nowMs: number): Promise<string | null> {
+    if (known.outcome === 'recovered') return 'the values have worked after all';
+    if (await this.#isCovered(known, nowMs)) return null;
+    const { hold, stored, outcome, usedMs } = known;
+    const unusedMs = nowMs - usedMs;
     if (outcome === 'replaced' && unusedMs >= CHECK_MS) return 'newer values have worked';
     if (unusedMs < UNUSED_MS) return null;
     if (hold.kind === 'rollback') return 'no instance waits to return';
