@@ -87,7 +87,8 @@ export class Ending {
     }
     for (const { kind, service, name } of history.holds) {
       const own = this.#programs.filter(({ pod }) => pod.service.name === service);
-      const proof = own.find((one) => one.isServing && !this.#lagging().includes(one));
+      // One that has had the values all along does not show that a program can still start with them.
+      const proof = own.find((one) => one.isServing && one.takenMs >= (history.heldMs.get(service) ?? 0) && !this.#lagging().includes(one));
       if (kind === 'rollback' && proof !== undefined)
         kernel().fail(`status: the hold of ${name} lasts, although ${proof.pod.name} serves with the published values`);
     }

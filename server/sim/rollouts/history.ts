@@ -15,6 +15,8 @@ export interface Rollout {
   head: RolloutHead;
   /** When an instance of each name was last selected. */
   readonly selectedMs: Map<string, number>;
+  /** When a later stage first selected an instance. */
+  firstStageEndMs?: number;
 }
 
 interface Moment {
@@ -38,6 +40,8 @@ export class History {
   holds: readonly HoldRow[] = [];
   /** Until when there has been a hold; infinite while there is one. */
   holdsMs = -Infinity;
+  /** When each service was last held back. */
+  readonly heldMs = new Map<string, number>();
   readonly #moments: Moment[] = [];
   readonly #selected = new Set<string>();
   readonly #scenario: Scenario;
@@ -93,6 +97,7 @@ export class History {
     for (const hold of holds) {
       if (before.map(keyOf).includes(keyOf(hold))) continue;
       kernel().log('cluster', `hold ${keyOf(hold)} of a ${hold.kind}: ${hold.name} ${hold.cause}`);
+      this.heldMs.set(hold.service, kernel().nowMs);
       this.#listener.onHold(hold);
     }
     for (const rollout of changed) this.#listener.onRollout(rollout);
@@ -105,13 +110,21 @@ export class History {
     const { head, number, changes, instances } = row;
     const known = this.rollouts.get(head.id);
     const state = known?.head.state;
-    const rollout = known ?? { namespace, number, key: changes[0]?.key ?? '', value: changes[0]?.value ?? '', head, selectedMs: new Map() };
+    const rollout: Rollout = known ?? {
+      namespace,
+      number,
+      key: changes[0]?.key ?? '',
+      value: changes[0]?.value ?? '',
+      head,
+      selectedMs: new Map(),
+    };
     rollout.head = head;
     this.rollouts.set(head.id, rollout);
     for (const { instance, name, stage } of instances) {
       if (this.#selected.has(`${head.id} ${instance}`)) continue;
       this.#selected.add(`${head.id} ${instance}`);
       rollout.selectedMs.set(name, kernel().nowMs);
+      if (stage > 1) rollout.firstStageEndMs ??= kernel().nowMs;
       kernel().log('cluster', `${rollout.value} selects ${name} in stage ${stage}`);
     }
     if (state === head.state) return null;

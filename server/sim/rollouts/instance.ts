@@ -134,6 +134,7 @@ export class Instance implements Link {
     let logged = '';
     return async (url, init) => {
       const sentMs = kernel().nowMs;
+      if (url.endsWith('/permits') && init.body?.includes('"stopped"') === true) this.program.hasReportedExit = true;
       const answer = await fetch(url, init);
       if (!url.endsWith('/permits') || answer.status !== 200) return answer;
       const text = await answer.text();

@@ -84,8 +84,8 @@ export class Network {
   }
 
   /** Whether instances may have been silent for so long that the cluster has given them up. */
-  hadOutage(sinceMs: number): boolean {
-    return this.#spans.some(({ fromMs, toMs }) => toMs + RECOVERY_MS > sinceMs && Math.min(toMs, kernel().nowMs) - fromMs >= OUTAGE_MS);
+  hadOutage(sinceMs: number, lengthMs = OUTAGE_MS): boolean {
+    return this.#spans.some(({ fromMs, toMs }) => toMs + RECOVERY_MS > sinceMs && Math.min(toMs, kernel().nowMs) - fromMs >= lengthMs);
   }
 
   fetchOf(link: Link): Fetch {

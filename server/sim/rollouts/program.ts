@@ -31,6 +31,8 @@ export interface ProgramListener {
 /** Longest time from Confman's decision until a program acts on it. */
 export const reactionMs = ({ pollMs, reloadMs }: Service): number => pollMs + reloadMs;
 
+const FETCH_MS = 5;
+
 export class Program {
   readonly pod: Pod;
   values: Values | null = null;
@@ -38,7 +40,13 @@ export class Program {
   isLeaving = false;
   /** Since when its checks have passed; infinite if the latest has not. Without a check, since when it has served. */
   passingMs = Infinity;
+  /** Whether its instance has reported that it exits. */
+  hasReportedExit = false;
   startedMs = 0;
+  /** When it last got values. */
+  takenMs = 0;
+  /** When its present values made it hang; infinite if they have not. */
+  hungMs = Infinity;
   /** When it last stopped serving; null while it serves. */
   downMs: number | null = kernel().nowMs;
   /** When it last began to serve. */
@@ -74,7 +82,9 @@ export class Program {
 
   /** Whether Confman knew that it serves when it decided on what happens now. */
   get #isKnownToServe(): boolean {
-    return this.isServing && this.passingMs <= kernel().nowMs - reactionMs(this.pod.service);
+    const { service } = this.pod;
+    // An agent checks as soon as its values are fetched, which is after its decision.
+    return this.isServing && this.passingMs <= kernel().nowMs - reactionMs(service) - (service.driver === 'agent' ? FETCH_MS : 0);
   }
 
   /** Stops it for new values. */
@@ -137,7 +147,7 @@ export class Program {
     this.#cancel();
     kernel().log(this.pod.name, `${verb} with ${describe(values)}`);
     if (this.values !== null && describe(this.values) !== describe(values)) this.#listener.onValues(this, values);
-    [this.values, this.isHarmed] = [values, false];
+    [this.values, this.isHarmed, this.takenMs, this.hungMs] = [values, false, kernel().nowMs, Infinity];
   }
 
   #run(values: Values): void {
@@ -147,6 +157,7 @@ export class Program {
       const crashes = effect === 'crash' || !this.pod.service.checked;
       [this.isHarmed, this.pod.troubleMs] = [true, kernel().nowMs];
       kernel().log(this.pod.name, `fails: ${crashes ? 'crash' : effect}`);
+      if (!crashes && effect === 'hang') this.hungMs = kernel().nowMs;
       this.#enter(crashes ? 'stopped' : effect);
       if (crashes) this.#onCrash();
     };

@@ -20,6 +20,10 @@ export interface Fleet {
 const TRANSIT_MS = 1000;
 /** Time that the checks need to call a program failing: the last one that passes, and three that do not. */
 const VERDICT_MS = (HEALTH_FAILURES_MAX + 1) * REPORT_MS + TRANSIT_MS;
+/** Time until the next check, and its timeout. */
+const HANG_MS = 2 * REPORT_MS;
+/** Loss that can make 30 s of silence, with the pause before a report and the 10 s for which a client awaits a lost one. */
+const LOSS_MS = SILENT_MS - REPORT_MS - 10_000;
 /** Longest time for which an instance waits for a cluster that it cannot reach. */
 const PATIENCE_MS = 120_000;
 
@@ -43,6 +47,8 @@ export class Promises {
   readonly #pasts = new WeakMap<Program, Past>();
   /** The serving programs that each bad candidate has reached. */
   readonly #reached = new Map<string, Set<Program>>();
+  /** Candidates that failed too late for their first stage. */
+  readonly #late = new Set<string>();
 
   constructor(fleet: Fleet, { steps }: Scenario) {
     this.#fleet = fleet;
@@ -67,7 +73,8 @@ export class Promises {
     const deployment = this.#deploymentOf(service);
     const isKnown = ({ seenDownMs }: Program): boolean =>
       service.driver !== 'released' && seenDownMs + TRANSIT_MS <= decidedMs && !network.wasDisturbed(decidedMs);
-    const down = deployment.programs.filter((other) => other !== program && !other.isServing && (other.isInterrupted || isKnown(other)));
+    const others = deployment.programs.filter((other) => other !== program && !other.hasReportedExit);
+    const down = others.filter((other) => !other.isServing && (other.isInterrupted || isKnown(other)));
     if (down.length >= unavailableLimit(scenario.plan.maxUnavailable, this.#sizeSince(service, decidedMs - SILENT_MS)))
       kernel().fail(`availability: ${name} is stopped while these are down: ${namesOf(down)}`);
   }
@@ -102,6 +109,7 @@ export class Promises {
     const pods = this.#podsIn(text);
     if (head.state === 'paused' && !this.#isTrue(code, pods)) kernel().fail(`cause: ${value} is paused, and this is not so: ${text}`);
     if (head.state !== 'rolled-back' || (code !== 'rejected' && code !== 'silent' && code !== 'timeout')) return;
+    if (code === 'silent' && this.#fleet.network.hadOutage(kernel().nowMs - SILENT_MS, LOSS_MS)) return;
     if (!pods.some((pod) => this.#isSuspect(pod, selectedMs.get(pod.name) ?? 0) || this.harmOf(pod, { [rollout.key]: value }) !== null))
       kernel().fail(`blame: ${value} does no harm there, and is rolled back: ${text}`);
   }
@@ -190,6 +198,9 @@ export class Promises {
     const rollout = [...history.rollouts.values()].find((one) => one.value === value);
     const size = this.#sizeSince(service, Math.min(...(rollout?.selectedMs.values() ?? [])) - SILENT_MS);
     const tested = this.#tested(value);
+    const endMs = rollout?.firstStageEndMs ?? Infinity;
+    if (tested.some(({ hungMs }) => hungMs <= endMs && hungMs > endMs - HANG_MS)) this.#late.add(value);
+    if (this.#late.has(value) || (endMs < Infinity && this.#sharesName(service))) return;
     if (tested.length > Math.ceil(((scenario.plan.stages[0] ?? 0) * size) / 100))
       kernel().fail(`containment: ${value} has reached ${namesOf(tested)} of ${size} instances`);
   }
@@ -210,6 +221,11 @@ export class Promises {
 
   #harmsAll(service: Service, values: Values): boolean {
     return this.harmOf({ service, number: 0 }, values) !== null;
+  }
+
+  /** Whether another program may pass the first stage in the place of a service. */
+  #sharesName(service: Service): boolean {
+    return service.driver === 'released' && this.#fleet.scenario.services.some((other) => other !== service && other.driver === 'released');
   }
 
   /** Released clients name no service, so they count as one. */

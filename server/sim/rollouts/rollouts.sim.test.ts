@@ -2,9 +2,32 @@ import { expect, test } from 'vitest';
 import { must } from '../../../lib/kernel/assert.ts';
 import { loadFleet } from './bundle.ts';
 import { MUTANTS } from './mutants.ts';
-import { drawScenario } from './scenario.ts';
+import { type Action, type Scenario, type Service, drawScenario } from './scenario.ts';
 
 const SEEDS = { from: 5, count: 200 };
+/** Seeds that have raised an alarm. As with the mutants, a change of `drawScenario` needs new ones. */
+const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
+  'a hold outlasts a candidate that overrides its key': [1431, 1606, 1916],
+  'the end of a candidate uncovers no skipped values': [653, 1666, 2287, 2386, 3689],
+  'a killed process raises no limit': [1962],
+  'a pause names an instance that keeps being killed': [626, 1590, 1854, 3503],
+  'an instance is listed between two requests for its permit': [2752],
+  'the checks keep to the conditions of the guide': [1946, 2217, 2330, 2341, 2392, 2468, 2796, 2846],
+};
+
+/** Three instances under `run`, of which one may be down. */
+function scenarioOf(steps: Readonly<Record<number, Action>>, more: Partial<Service> = {}): Scenario {
+  const program = { checked: true, fallback: false, ignores: null, startMs: 300, restarts: true, pollMs: 0, reloadMs: 0 };
+  const service = { name: 'web', namespace: 'shop', size: 3, fromMs: -15_000, startupTimeoutMs: 20_000, liveness: null };
+  return {
+    seed: 1,
+    plan: { stages: [1, 100], bake: '60s', timeout: '40s', maxSilent: 5, healthUrl: undefined, maxUnavailable: 1 },
+    inherits: false,
+    paceWrites: true,
+    services: [{ ...service, ...program, driver: 'run', ...more }],
+    steps: Object.entries(steps).map(([atMs, action]) => ({ id: atMs, atMs: Number(atMs), action })),
+  };
+}
 
 test('a fleet keeps every promise while programs fail, pods are replaced, leaders change and messages get lost', async ({ annotate }) => {
   const { runSeeds, explain } = await loadFleet();
@@ -17,6 +40,37 @@ test('a fleet keeps every promise while programs fail, pods are replaced, leader
   // Runs in which nothing happens would prove nothing.
   const ends = ['published', 'paused left', 'paused unhealthy', 'rolled-back rejected', 'rolled-back silent', 'rolled-back timeout'];
   expect(Object.keys(seen)).toEqual(expect.arrayContaining([...ends, 'hold of a write']));
+});
+
+test.each(Object.entries(REGRESSIONS))('%s', async (_, seeds) => {
+  const { runSeed } = await loadFleet();
+  for (const seed of seeds) expect((await runSeed(seed)).alarm, `seed ${seed}`).toBeNull();
+});
+
+test.each(['run', 'agent', 'subscribe'] as const)(
+  'a rejection under %s uncovers no write that is held beneath the candidate',
+  async (driver) => {
+    const harm = { service: 'web', effect: 'errors', afterMs: 0, pod: null } as const;
+    const steps = {
+      0: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v1', harm: { ...harm, afterMs: 45_000 } },
+      5000: { type: 'scale-up', service: 'web' },
+      5100: { type: 'write', namespace: 'shop', key: 'pool', value: 'v2', harm },
+    } as const;
+    const { alarm, seen } = await (await loadFleet()).simulate(scenarioOf(steps, { driver, fallback: true }));
+    expect([alarm, seen]).toEqual([null, expect.arrayContaining(['hold of a write', 'rolled-back rejected'])]);
+  },
+);
+
+test('a new leader does not blame a candidate for the death of an instance that was failing before', async () => {
+  const target = { service: 'web', pod: 0, afterMs: 0 };
+  const steps = {
+    0: { type: 'illness', ...target, forMs: 40_000 },
+    20_000: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v1', harm: null },
+    30_000: { type: 'kill', ...target },
+    35_000: { type: 'election', node: 0, forMs: 2000 },
+  } as const;
+  const { alarm, seen } = await (await loadFleet()).simulate(scenarioOf(steps));
+  expect([alarm, seen]).toEqual([null, expect.arrayContaining(['published'])]);
 });
 
 test.each(MUTANTS)('the checks notice $name', async (mutant) => {

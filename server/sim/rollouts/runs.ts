@@ -2,6 +2,8 @@
 import { type Scenario, describe, drawScenario, reduced } from './scenario.ts';
 import { type Result, simulate } from './world.ts';
 
+export { simulate };
+
 type Say = (line: string) => void;
 
 /** The promise that an alarm is about: its first word. */
