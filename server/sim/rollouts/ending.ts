@@ -85,10 +85,12 @@ export class Ending {
           `status: ${name} keeps ${describe(program.values ?? {})}, and no cause is named (${conditions.join() || 'unlisted'})`,
         );
     }
-    for (const { kind, service, name } of history.holds) {
+    for (const { kind, namespace, service, name } of history.holds) {
       const own = this.#programs.filter(({ pod }) => pod.service.name === service);
       // One that has had the values all along does not show that a program can still start with them.
-      const proof = own.find((one) => one.isServing && one.takenMs >= (history.heldMs.get(service) ?? 0) && !this.#lagging().includes(one));
+      const proof = own.find(
+        (one) => one.isServing && one.takenMs >= (history.rolledBackMs.get(namespace) ?? 0) && !this.#lagging().includes(one),
+      );
       if (kind === 'rollback' && proof !== undefined)
         kernel().fail(`status: the hold of ${name} lasts, although ${proof.pod.name} serves with the published values`);
     }

@@ -40,8 +40,8 @@ export class History {
   holds: readonly HoldRow[] = [];
   /** Until when there has been a hold; infinite while there is one. */
   holdsMs = -Infinity;
-  /** When each service was last held back. */
-  readonly heldMs = new Map<string, number>();
+  /** When a rollout of each namespace was last rolled back. */
+  readonly rolledBackMs = new Map<string, number>();
   readonly #moments: Moment[] = [];
   readonly #selected = new Set<string>();
   readonly #scenario: Scenario;
@@ -97,7 +97,6 @@ export class History {
     for (const hold of holds) {
       if (before.map(keyOf).includes(keyOf(hold))) continue;
       kernel().log('cluster', `hold ${keyOf(hold)} of a ${hold.kind}: ${hold.name} ${hold.cause}`);
-      this.heldMs.set(hold.service, kernel().nowMs);
       this.#listener.onHold(hold);
     }
     for (const rollout of changed) this.#listener.onRollout(rollout);
@@ -128,6 +127,7 @@ export class History {
       kernel().log('cluster', `${rollout.value} selects ${name} in stage ${stage}`);
     }
     if (state === head.state) return null;
+    if (head.state === 'rolled-back') this.rolledBackMs.set(namespace, kernel().nowMs);
     kernel().log('cluster', `${rollout.value} is ${head.state}${head.cause === null ? '' : ` (${head.cause.code}): ${head.cause.text}`}`);
     return rollout;
   }
