@@ -90,7 +90,7 @@ export interface Supervisor<W extends Wanted> {
   readonly hasWorked: boolean;
   /** The restart permit, and the settings that it is for. Until `keptUntilMs`, a write does not replace the request. */
   readonly permit: { readonly wanted: W; readonly state: 'asked' | 'granted' | 'used'; readonly keptUntilMs?: number | undefined } | null;
-  /** Whether the latest response to a request was that its values are held. This outlasts the request, until the next response. */
+  /** Whether the latest response to a request was that its values are held, or that has to be assumed. This lasts until the next response. */
   readonly isHeld: boolean;
   readonly settling: Debounce | null;
   /** Time at which the remaining processes of the old program are killed. */

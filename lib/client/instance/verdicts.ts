@@ -154,7 +154,9 @@ export function fail<W extends Wanted>(before: Supervisor<W>, failure: Failure, 
     const rejected = { ...judged, origin, outage: unready(before, failure), offered: published, settling: null };
     return [rejected, [{ type: 'reject', wanted: current, failure }]];
   }
-  const state = { ...judged, origin: null, outage: { status: 'failing', failure } as const };
+  // The values that it has skipped may be held back, so a program that fails at its origin awaits a response.
+  const isHeld = before.isHeld || current === before.origin?.ran;
+  const state = { ...judged, origin: null, isHeld, outage: { status: 'failing', failure } as const };
   // If the last known good values fail too, the published ones may not be to blame. They are retried once the program has recovered.
   if (knownBad !== null && current === lastKnownGood)
     return [{ ...state, knownBad: { ...knownBad, isInDoubt: !evidence.isProven && options.keepsFallback !== true } }, []];
