@@ -387,12 +387,14 @@ describe('ends', () => {
     { status: 200, headers: { 'content-type': 'text/html' }, body: '<html>' },
     { status: 200, headers: { 'content-type': 'text/plain' }, body: 'OK' },
     { status: 200, body: '' },
+    { status: 200, headers: { 'content-type': 'application/json' }, body: '{"message":"ok"}' },
     { status: 307, headers: { location: '/login' } },
     { status: 502, body: 'bad gateway' },
   ] as Scripted[])("takes a proxy's response for an outage of that endpoint: %j", async (foreign) => {
     server.script(() => foreign);
     other.script(() => versioned(`${history}/1:1`, entry));
     expect(await failure(client().config.get('app', 'k'))).toMatchObject({ status: foreign.status, retryable: true });
+    expect(await failure(client().config.put('app', 'k', { value: 'v' }))).toMatchObject({ status: foreign.status });
     expect((await client({ endpoints: [server.url, other.url] }).config.get('app', 'k')).meta.endpoint).toBe(other.url);
   });
 

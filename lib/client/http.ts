@@ -52,7 +52,7 @@ export async function attemptOnce(parts: HttpParts, attempt: Attempt): Promise<R
     const answer = await fetchFollowing(parts, attempt, limit.signal, attempt.lasting === true ? { lasting: true } : {});
     const body = await answer.text();
     observe(parts, answer);
-    if (answer.status < 300 && (isPage(answer) || (attempt.isJson === true && lacksJson(answer, body))))
+    if (answer.status < 300 && (isPage(answer) || (attempt.isJson === true && isForeign(answer, body))))
       throw foreignResponse(answer.status, detailsOf(parts, answer, attempt));
     if ((answer.status >= 200 && answer.status < 300) || answer.status === 304)
       return { body, meta: metaOfAnswer(answer, attempt.endpoint, attempt.number) };
@@ -107,8 +107,12 @@ export async function openStream(parts: HttpParts, attempt: Attempt): Promise<Op
   }
 }
 
-/** Only a 200 always has a body. Some proxies send an empty one for a host that they do not know. */
-function lacksJson({ status }: FetchAnswer, body: string): boolean {
+/**
+ * Whether a success lacks the JSON or the headers of a node or an agent. Some gateways respond to a host that they do not know with an empty
+ * body or an object of their own. Only a 200 always has a body.
+ */
+function isForeign({ status, headers }: FetchAnswer, body: string): boolean {
+  if ((headers.get('x-request-id') ?? headers.get('x-confman-token')) === null) return true;
   return body === '' ? status === 200 : !/^\s*[[{]/.test(body);
 }
 
