@@ -1,6 +1,7 @@
 /** Entry point of the command line. */
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { ignoreDebugSignal } from '../main/debug-signal.ts';
 import { processIo } from './io.ts';
 import { runCli } from './run-cli.ts';
 
@@ -11,8 +12,7 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 });
 // Without standard error, there is no way to report anything.
 process.stderr.on('error', () => undefined);
-// Without a listener, this signal opens Node.js's debugger, through which a neighbour could read the credentials.
-process.on('SIGUSR1', () => undefined);
+ignoreDebugSignal();
 
 if (process.argv[2] === 'agent') (await import('../main/v8-tuning.ts')).keepHeapSmall();
 

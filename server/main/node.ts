@@ -3,6 +3,7 @@ import { checkCertificates } from '../config/certificate-files.ts';
 import { loadNodeSettings } from '../config/load-node-settings.ts';
 import type { NodeSettings } from '../config/node-settings.ts';
 import { SettingsError } from '../config/sources.ts';
+import { ignoreDebugSignal } from './debug-signal.ts';
 import { serveNode } from './serve-node.ts';
 
 const EXIT_USAGE = 2;
@@ -19,7 +20,5 @@ function load(): NodeSettings {
   }
 }
 
-// Without a listener, this signal opens Node.js's debugger.
-process.on('SIGUSR1', () => undefined);
-
+ignoreDebugSignal();
 await serveNode(load());
