@@ -6,15 +6,17 @@ import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { debianWithLibraries } from '../../../scripts/tools.mjs';
 import { stopProcess } from '../../../server/external-log/testing/stop-process.ts';
 import { WAIT_MS_MAX } from '../../../server/features/consul/parameters.ts';
 import { TestAuthority } from '../../../server/peers/testing/certificates.ts';
+import { confman } from '../../cluster/cli.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
 import { type RawAnswer, type RawRequest, rawRequest } from '../../cluster/http.ts';
 import { freePorts } from '../../cluster/ports.ts';
 import { until } from '../../cluster/until.ts';
+import { Fleet } from '../../rollouts/fleet.ts';
 import { DEPLOY } from '../manifests.ts';
 import { programOf } from '../programs.ts';
 
@@ -95,7 +97,12 @@ let root: string;
 
 beforeAll(async () => {
   root = mkdtempSync(join(tmpdir(), 'confman-proxies-'));
-  for (const [name, content] of Object.entries({ 'config.pem': cert, 'config.key': key, 'config-with-key.pem': `${cert}\n${key}` }))
+  for (const [name, content] of Object.entries({
+    'ca.pem': ca,
+    'config.pem': cert,
+    'config.key': key,
+    'config-with-key.pem': `${cert}\n${key}`,
+  }))
     writeFileSync(join(root, name), content);
   cluster = await RealCluster.start();
 });
@@ -104,12 +111,27 @@ afterAll(async () => {
   rmSync(root, { recursive: true });
 });
 
+/** Writes the printed configuration for a free port and the nodes of the cluster. */
+async function configure({ title, program, configuration }: Proxy): Promise<{ folder: string; file: string; port: number }> {
+  const [port = 0] = await freePorts(1);
+  const folder = join(root, `${title}-${port}`);
+  mkdirSync(folder);
+  const printed = printedFor(title)
+    .replaceAll(/10\.0\.0\.(\d):6100/g, (_, number: string) => new URL(cluster.nodes[Number(number)]!.url).host)
+    .replace(/\*?:?443\b/, `127.0.0.1:${port}`)
+    .replaceAll('/etc/ssl', root);
+  const file = join(folder, 'configuration');
+  writeFileSync(file, shortened(configuration(printed, { folder, port, program: program! })));
+  return { folder, file, port };
+}
+
 test('every section of the manual that names the address of a node is tested', () => {
   const sections = MANUAL.split(/^## /m).filter((section) => section.includes('10.0.0.1:6100'));
   expect(sections.map((section) => section.split('\n')[0])).toEqual(PROXIES.map(({ title }) => title));
 });
 
-describe.each(PROXIES)('$title', ({ title, program, configuration, args }) => {
+describe.each(PROXIES)('$title', (proxy) => {
+  const { title, program, args } = proxy;
   if (program === null) throw new Error(`${title} cannot be installed`);
   const namespace = title.toLowerCase();
   const resolved = `/api/v1/namespaces/${namespace}/resolved?format=env`;
@@ -123,15 +145,7 @@ describe.each(PROXIES)('$title', ({ title, program, configuration, args }) => {
     request(`/api/v1/namespaces/${namespace}/config/k`, { method: 'PUT', body: { value } });
 
   beforeAll(async () => {
-    const [port = 0] = await freePorts(1);
-    const folder = join(root, namespace);
-    mkdirSync(folder);
-    const printed = printedFor(title)
-      .replaceAll(/10\.0\.0\.(\d):6100/g, (_, number: string) => new URL(cluster.nodes[Number(number)]!.url).host)
-      .replace(/\*?:?443\b/, `127.0.0.1:${port}`)
-      .replaceAll('/etc/ssl', root);
-    const file = join(folder, 'configuration');
-    writeFileSync(file, shortened(configuration(printed, { folder, port, program })));
+    const { folder, file, port } = await configure(proxy);
     const log = openSync(join(folder, 'log'), 'a');
     // Apache signals its whole process group when it stops.
     child = spawn(program, args(file), { stdio: ['ignore', log, log], detached: true });
@@ -189,4 +203,56 @@ describe.each(PROXIES)('$title', ({ title, program, configuration, args }) => {
     expect(events).toContain('"changed"');
     watch.destroy();
   });
+});
+
+const proxyNamed = (name: string): Proxy => PROXIES.find(({ title }) => title === name)!;
+
+test('run starts with its last known good values while nginx responds with 404', async () => {
+  const nginx = proxyNamed('nginx');
+  const { folder, file, port } = await configure(nginx);
+  const broken = join(folder, 'broken');
+  writeFileSync(file, readFileSync(file, 'utf8').replace('location / {', `$& if (-f ${broken}) { return 404; }`));
+  const child = spawn(nginx.program!, nginx.args(file), { stdio: 'ignore' });
+  onTestFinished(async () => stopProcess(child, 'SIGTERM'));
+  const url = `https://127.0.0.1:${port}`;
+  await until('nginx responds', async () => (await rawRequest(`${url}/health`, { ca })).status === 200);
+  const fleet = await Fleet.open(cluster, onTestFinished);
+  const env = { CONFMAN_ENDPOINT: url, CONFMAN_CA: join(root, 'ca.pem'), CONFMAN_KEY: cluster.adminKey, XDG_STATE_HOME: folder };
+  const args = ['run', '-n', fleet.namespace, '--', 'sh', '-c', 'echo "$V"'];
+  await until('the program has got the value', async () => (await confman(args, env)).out === 'good\n');
+
+  writeFileSync(broken, '');
+  await fleet.client.config.put(fleet.namespace, 'v', { value: 'unseen' });
+  expect((await rawRequest(`${url}/health`, { ca })).status).toBe(404);
+  expect(await confman(args, env)).toEqual({ code: 0, out: 'good\n', err: expect.stringContaining('last known good') as unknown });
+});
+
+test.for([
+  ['Apache', 'WINCH'],
+  ['HAProxy', 'USR1'],
+] as const)('under run, %s finishes its requests at a restart, and %s is a shutdown', async ([title, signal]) => {
+  const proxy = proxyNamed(title);
+  const { file, port } = await configure(proxy);
+  const url = `https://127.0.0.1:${port}`;
+  const fleet = await Fleet.open(cluster, onTestFinished);
+  const flags = ['--stop-signal', signal, '--grace', '1h', '--min-uptime', '0s', '--health-http', `${url}/health`];
+  fleet.spawn('run', [...flags, '--', proxy.program!, ...proxy.args(file)]);
+  await fleet.confirmed(1);
+
+  const watch = get(`${url}/api/v1/watch?namespace=open`, { ca, agent: false, headers: { authorization: `Bearer ${cluster.adminKey}` } });
+  onTestFinished(() => void watch.destroy());
+  const [stream] = (await once(watch, 'response')) as [IncomingMessage];
+  let events = '';
+  stream.on('data', (chunk: Buffer) => (events += chunk.toString()));
+  await fleet.start('better', { bake: 'manual' });
+  await until('the port is closed', async () => (await rawRequest(`${url}/health`, { ca, timeoutMs: 1000 }).catch(() => null)) === null);
+  await fleet.client.config.put('open', 'k', { value: `during ${signal}` });
+  await until('the watch has the change, or has ended', () => events.includes(`during ${signal}`) || stream.destroyed);
+  expect(events).toContain(`during ${signal}`);
+  watch.destroy();
+
+  await fleet.until(({ counts }) => counts.accepted === 1);
+  await fleet.stop(0, `SIG${signal}`);
+  expect(fleet.members[0]?.child.exitCode).toBe(0);
+  expect(await fleet.until(({ counts }) => counts.left === 1)).toMatchObject({ counts: { left: 1, rejected: 0 } });
 });
