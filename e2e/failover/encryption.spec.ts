@@ -146,7 +146,7 @@ test('unfinished work is shown with what it waits for', async ({ as, api, namesp
   const page = await as('admin', { closed: true, at: paths.history(namespace, 'dsn', { to: 1 }) });
   // One healthy node never waits, so its responses are amended.
   await page.route(/purge\?.*confirm=/, async (route) =>
-    route.fetch().then(async (response) => route.fulfill({ response, json: { ...((await response.json()) as object), pending: ['eu'] } })),
+    route.fulfill({ json: { ...((await (await route.fetch()).json()) as object), pending: ['eu'] } }),
   );
   await expect(page.locator('.cm-editor').last()).toBeVisible();
   await page.getByRole('button', { name: 'Purge revision 1' }).click();
@@ -161,7 +161,7 @@ test('unfinished work is shown with what it waits for', async ({ as, api, namesp
     waitingFor: ['Group eu cannot be reached.'],
     nodes: [{ id: 'n2', reachable: false, keyIds: [], scrub: 'blocked', asideFiles: ['state-aside.db'] }],
   };
-  await page.route(/cluster\/encryption/, async (route) => route.fulfill({ json, headers: { 'x-request-id': 'scripted' } }));
+  await page.route(/cluster\/encryption/, async (route) => route.fulfill({ json }));
   await page.goto(paths.cluster);
   await expect(page.getByRole('main')).toContainText(/Phase: rewriting.*1,200 rows left.*Group eu cannot be reached/);
   await expect(page.getByRole('row', { name: 'n2 unreachable blocked state-aside.db' })).toBeVisible();

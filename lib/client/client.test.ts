@@ -387,7 +387,7 @@ describe('ends', () => {
     { status: 200, headers: { 'content-type': 'text/html' }, body: '<html>' },
     { status: 200, headers: { 'content-type': 'text/plain' }, body: 'OK' },
     { status: 200, body: '' },
-    { status: 200, headers: { 'content-type': 'application/json' }, body: '{"message":"ok"}' },
+    { status: 200, headers: { 'content-type': 'application/json', 'x-request-id': 'of-the-gateway' }, body: '{"message":"ok"}' },
     { status: 307, headers: { location: '/login' } },
     { status: 502, body: 'bad gateway' },
   ] as Scripted[])("takes a proxy's response for an outage of that endpoint: %j", async (foreign) => {

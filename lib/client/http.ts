@@ -52,7 +52,7 @@ export async function attemptOnce(parts: HttpParts, attempt: Attempt): Promise<R
     const answer = await fetchFollowing(parts, attempt, limit.signal, attempt.lasting === true ? { lasting: true } : {});
     const body = await answer.text();
     observe(parts, answer);
-    if (answer.status < 300 && (isPage(answer) || (attempt.isJson === true && isForeign(answer, body))))
+    if (answer.status < 300 && (isPage(answer) || (attempt.isJson === true && isForeign(answer, body, attempt.path))))
       throw foreignResponse(answer.status, detailsOf(parts, answer, attempt));
     if ((answer.status >= 200 && answer.status < 300) || answer.status === 304)
       return { body, meta: metaOfAnswer(answer, attempt.endpoint, attempt.number) };
@@ -108,12 +108,13 @@ export async function openStream(parts: HttpParts, attempt: Attempt): Promise<Op
 }
 
 /**
- * Whether a success lacks the JSON or the headers of a node or an agent. Some gateways respond to a host that they do not know with an empty
- * body or an object of their own. Only a 200 always has a body.
+ * Some gateways respond to a host that they do not know with an empty body, or with an object of their own. Only a 200 always has a body.
+ * Entries are recognised by the token, or by their fields if a proxy drops that header.
  */
-function isForeign({ status, headers }: FetchAnswer, body: string): boolean {
-  if ((headers.get('x-request-id') ?? headers.get('x-confman-token')) === null) return true;
-  return body === '' ? status === 200 : !/^\s*[[{]/.test(body);
+function isForeign({ status, headers }: FetchAnswer, body: string, path: string): boolean {
+  if (body === '') return status === 200;
+  const isUnproven = /\/namespaces\/[^/]+\/(?:config|batch|inherited)/.test(path) && headers.get('x-confman-token') === null;
+  return !(isUnproven ? /"(?:items|namespace|key|value|revisions?)"/ : /^\s*[[{]/).test(body);
 }
 
 /** The API sends no HTML. */

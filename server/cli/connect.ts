@@ -1,5 +1,5 @@
 /** Creates the client of a command from the settings, the defaults of a local cluster, and the versions that earlier commands have seen. */
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { createClient } from '../../lib/client/create-client.ts';
 import { readFileIfAny } from '../../lib/client/node/atomic-file.ts';
 import { authoritiesIn } from '../../lib/client/node/certificate-authorities.ts';
@@ -36,8 +36,8 @@ export interface Connection {
   readonly endpoints: readonly string[];
   /** What identifies the credential: the API key, the token's file, or the saved session. */
   readonly key: string | null;
-  /** The file of the API key, if that is followed. It identifies the credential through a rotation. */
-  readonly keyFile: string | null;
+  /** Sets the listener that is called before the first request with each new key of `--key-file`. */
+  readonly onKeyChange: (listener: (key: string) => void) => void;
   /** Holds the session of `login`, if that is the credential. */
   readonly jar: CookieJar;
   readonly output: OutputFormat | null;
@@ -69,8 +69,6 @@ const WRITING: ReadonlySet<CommandKind> = new Set(['write', 'update', 'membershi
 
 export async function connect({ flags, io, kind }: Pick<Run, 'flags' | 'io' | 'kind'>, reader: Reader | null = null): Promise<Connection> {
   const { values, files } = await resolveClientSettings(flags, io);
-  // A descriptor such as /dev/stdin or /dev/fd/63 gives each process another key.
-  const keyFile = files.key === undefined || /^\/(?:dev\/(?:stdin|fd\/)|proc\/)/.test(files.key) ? null : resolve(files.key);
   const endpoints = values.endpoint.length > 0 ? values.endpoint : localEndpoints(io.cwd);
   const tokenFile = values['token-file'];
   const jar = new CookieJar(values.key === null && tokenFile === null ? savedLogin(io.env, endpoints) : null);
@@ -85,12 +83,13 @@ export async function connect({ flags, io, kind }: Pick<Run, 'flags' | 'io' | 'k
   const lost = new Set<string>();
   let isReplaced = false;
   let wasStale = false;
+  let onKeyChange: ((key: string) => void) | null = null;
   const { fetch, close } = httpFetch({ ca: values.ca === null ? undefined : authoritiesIn(values.ca) });
   const options: ClientOptions = {
     source: 'cli',
     headers: reader === null ? {} : { 'x-confman-client': reader.name },
     endpoints,
-    key: keyFile === null ? (key ?? undefined) : followFile(keyFile, values.key ?? '', apiKeyIn),
+    key: files.key === undefined ? (key ?? undefined) : keyIn(files.key, values.key ?? '', (next) => onKeyChange?.(next)),
     fetch: noting(jar.wrap(WRITING.has(kind) ? forwardingReads(fetch) : fetch), endpoints, met),
     session,
     onNotice: (notice) => {
@@ -109,7 +108,9 @@ export async function connect({ flags, io, kind }: Pick<Run, 'flags' | 'io' | 'k
     clientAt: (endpoint) => createClient({ ...options, endpoints: [endpoint] }),
     endpoints,
     key: typeof key === 'function' ? tokenFile : (key ?? jar.cookie),
-    keyFile,
+    onKeyChange: (listener) => {
+      onKeyChange = listener;
+    },
     jar,
     output: values.output,
     read: {
@@ -140,9 +141,16 @@ export async function connect({ flags, io, kind }: Pick<Run, 'flags' | 'io' | 'k
   };
 }
 
-function apiKeyIn(text: string): string | null {
-  const key = text.trim();
-  return /^[\x21-\x7e]{16,}$/.test(key) ? key : null;
+/** Follows the file of an API key. A replacement that cannot be a key is ignored. */
+function keyIn(file: string, first: string, onChange: (key: string) => void): () => string {
+  let last = first.trim();
+  return followFile(file, first, (text) => {
+    const key = text.trim();
+    if (key === last || !/^[\x21-\x7e]{16,}$/.test(key)) return null;
+    last = key;
+    onChange(key);
+    return key;
+  });
 }
 
 function callOptions(values: ClientValues, io: Io): WriteOptions {

@@ -245,7 +245,9 @@ test.for([
   let events = '';
   stream.on('data', (chunk: Buffer) => (events += chunk.toString()));
   await fleet.start('better', { bake: 'manual' });
-  await until('the port is closed', async () => (await rawRequest(`${url}/health`, { ca, timeoutMs: 1000 }).catch(() => null)) === null);
+  await until('the port is closed', async () =>
+    (await rawRequest(`${url}/health`, { ca, timeoutMs: 1000 }).then(() => '', String)).includes('ECONNREFUSED'),
+  );
   await fleet.client.config.put('open', 'k', { value: `during ${signal}` });
   await until('the watch has the change, or has ended', () => events.includes(`during ${signal}`) || stream.destroyed);
   expect(events).toContain(`during ${signal}`);

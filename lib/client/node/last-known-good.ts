@@ -15,8 +15,6 @@ export interface LastKnownGoodOptions {
    * hash.
    */
   readonly scope: string;
-  /** Another name of the same identity, under which the file may have been written. */
-  readonly formerScope?: string | undefined;
   /** Largest total size of the answers in the file. The least recently used ones are removed first. */
   readonly bytesMax?: number | undefined;
   /** Time between a change and writing the file. */
@@ -36,7 +34,7 @@ const format = 'confman-last-known-good-1';
 const bytesMaxDefault = 64 * 1024 * 1024;
 
 export class LastKnownGood implements AnswerCache {
-  readonly #options: LastKnownGoodOptions;
+  #options: LastKnownGoodOptions;
   readonly #bytesMax: number;
   /** Answers by path, least recently used first. */
   readonly #kept = new Map<string, Kept>();
@@ -78,6 +76,12 @@ export class LastKnownGood implements AnswerCache {
     }
   }
 
+  /** Continues in another file and scope with the answers so far, after a rotation of the credential. */
+  moveTo(file: string, scope: string): void {
+    this.#options = { ...this.#options, file, scope };
+    if (this.#kept.size > 0) this.flush();
+  }
+
   #writeSoon(): void {
     this.#timer ??= setTimeout(() => {
       this.flush();
@@ -116,11 +120,9 @@ export class LastKnownGood implements AnswerCache {
       const end = text.indexOf('\n');
       const answers = text.slice(end + 1, -1);
       const header: unknown = JSON.parse(text.slice(0, end));
-      const { scope, formerScope = scope } = this.#options;
-      const checksum = sha256(answers);
-      const expected = [scope, formerScope].map((one) => JSON.stringify({ format, scope: sha256(one), checksum }));
+      const expected = { format, scope: sha256(this.#options.scope), checksum: sha256(answers) };
       if (isOtherFormat(header)) throw new Error(`${this.#options.file} does not have format ${format}: it counts as empty`);
-      if (!expected.includes(JSON.stringify(header))) return [];
+      if (JSON.stringify(header) !== JSON.stringify(expected)) return [];
       // The checksum proves that `#encode` wrote this text.
       return JSON.parse(answers) as readonly KeptAnswer[];
     } catch (error) {

@@ -109,15 +109,16 @@ function openSavedState(
   const home = stateDirectory(run.io.env);
   const scopeOf = (credential: string | null): string =>
     JSON.stringify([connection.endpoints.toSorted(), credential, namespaces, ...Object.keys(skipRestricted(run))]);
-  return new SavedState({
+  const saved = new SavedState({
     file: stateFile === undefined ? null : resolve(run.io.cwd, stateFile),
     directory: home === null ? null : join(home, 'settings'),
     enabled: run.options['state'] !== false && !live,
-    scope: scopeOf(connection.keyFile ?? connection.key),
-    formerScope: connection.keyFile === null ? undefined : scopeOf(connection.key),
+    scope: scopeOf(connection.key),
     consumer,
     onNotice,
   });
+  connection.onKeyChange((key) => saved.moveTo(scopeOf(key)));
+  return saved;
 }
 
 function lastKnownGoodOf(namespaces: readonly string[], views: OpenSettings['views'], maxAgeMs = Infinity): OpenSettings['lastKnownGood'] {

@@ -1,6 +1,6 @@
 /** The files of `run` and `render`: the client's last known good state, and markers for commands that are still owed. */
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { replaceFile } from '../../../../../lib/client/node/atomic-file.ts';
 import { LastKnownGood } from '../../../../../lib/client/node/last-known-good.ts';
@@ -19,8 +19,6 @@ export interface SavedStateOptions {
   readonly enabled: boolean;
   /** Endpoints, credential and namespaces. A state is used only for the same ones. */
   readonly scope: string;
-  /** The scope with the API key in place of its file, as releases up to 0.4.0 had it. Its files are taken over. */
-  readonly formerScope?: string | undefined;
   /** Identifies the program or the files, because a state that works for one consumer may break another. */
   readonly consumer: readonly string[];
   readonly onNotice: (text: string) => void;
@@ -37,29 +35,49 @@ export class SavedState implements AnswerCache {
   readonly trial: TrialMarker;
   readonly #options: SavedStateOptions;
   /** null if there is no place for files. */
-  readonly #path: string | null;
+  #path: string | null;
   /** The consumer's own file, then the one that all consumers share, for those that have never run. */
   readonly #files: readonly LastKnownGood[];
   #isDirty = false;
   #hasFailed = false;
 
   constructor(options: SavedStateOptions) {
-    const { file, directory, enabled, scope, formerScope, consumer } = options;
-    const pathsOf = (name: string): readonly string[] =>
-      directory === null ? [] : [JSON.stringify([name, consumer]), name].map((one) => join(directory, `${sha256(one).slice(0, 32)}.json`));
-    const paths = file === null ? pathsOf(scope) : [file];
+    const { enabled, scope } = options;
     this.#options = options;
+    const paths = this.#pathsOf(scope);
     this.#path = paths.at(-1) ?? null;
-    if (file === null && formerScope !== undefined)
-      for (const [at, from] of pathsOf(formerScope).entries()) this.#takeOver(from, paths[at] ?? from);
     if (enabled && this.#path === null)
       options.onNotice('without a home directory, no values are kept for outages: use --state FILE or --no-state, or set XDG_STATE_HOME');
     const [own] = enabled ? paths : [];
     this.trial = new TrialMarker(own === undefined ? null : `${own}.trial`, (path, error) => this.#failed(path, error));
-    const common = { scope, formerScope, bytesMax: Infinity, migrate: (text: string) => this.#migrate(text) };
+    const common = { scope, bytesMax: Infinity, migrate: (text: string) => this.#migrate(text) };
     this.#files = enabled
       ? paths.map((path) => new LastKnownGood({ ...common, file: path, onError: (error) => this.#failed(path, error) }))
       : [];
+  }
+
+  #pathsOf(scope: string): readonly string[] {
+    const { file, directory, consumer } = this.#options;
+    if (file !== null) return [file];
+    const names = [JSON.stringify([scope, consumer]), scope];
+    return directory === null ? [] : names.map((name) => join(directory, `${sha256(name).slice(0, 32)}.json`));
+  }
+
+  /** Saves the values and markers for a credential that has replaced the first one, so that a restart with it finds them. */
+  moveTo(scope: string): void {
+    const [paths, old] = [this.#pathsOf(scope), this.#path];
+    const [own, shared] = [paths[0], paths.at(-1)];
+    if (own === undefined || shared === undefined || old === null) return;
+    for (const [at, file] of this.#files.entries()) file.moveTo(paths[at] ?? own, scope);
+    this.trial.moveTo(`${own}.trial`);
+    this.#path = shared;
+    try {
+      for (const name of existsSync(dirname(old)) ? readdirSync(dirname(old)) : [])
+        if (name.startsWith(basename(old)) && name.endsWith('.pending'))
+          renameSync(join(dirname(old), name), shared + name.slice(basename(old).length));
+    } catch (error) {
+      this.#failed(shared, error);
+    }
   }
 
   async load(path: string): Promise<KeptAnswer | null> {
@@ -100,28 +118,10 @@ export class SavedState implements AnswerCache {
     return `${this.#path}.${sha256(JSON.stringify([file, command])).slice(0, 16)}.pending`;
   }
 
-  /** Values are copied, because another process may be given the key itself. Markers are moved, because each counts once. */
-  #takeOver(from: string, to: string): void {
-    if (existsSync(to) || !existsSync(dirname(from))) return;
-    try {
-      for (const name of readdirSync(dirname(from)).filter((one) => one.startsWith(basename(from)))) {
-        const suffix = name.slice(basename(from).length);
-        if (suffix === '') replaceFile(to, readFileSync(from, 'utf8'));
-        else if (/\.(?:trial|pending)$/.test(suffix)) renameSync(from + suffix, to + suffix);
-      }
-    } catch (error) {
-      this.#failed(to, error);
-    }
-  }
-
   #migrate(text: string): readonly KeptAnswer[] | null {
     if (!text.startsWith('{"format":1,')) return null;
     const { scope, sha256: checksum, content } = JSON.parse(text) as Readonly<Record<'scope' | 'sha256' | 'content', string>>;
-    if (
-      ![this.#options.scope, this.#options.formerScope].some((one) => one !== undefined && sha256(one) === scope) ||
-      checksum !== sha256(content)
-    )
-      return [];
+    if (scope !== sha256(this.#options.scope) || checksum !== sha256(content)) return [];
     const { savedAt, settings, pending } = JSON.parse(content) as Format1;
     for (const command of pending) this.setOwed(null, command, true);
     // The file is rewritten, so that its commands do not become owed a second time.

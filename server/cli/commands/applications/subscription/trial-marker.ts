@@ -3,7 +3,7 @@
  * back at once.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, renameSync, rmSync } from 'node:fs';
 import { readFileIfAny, replaceFile } from '../../../../../lib/client/node/atomic-file.ts';
 import { InstanceFailure } from '../../../../../lib/contract/schemas/rollouts.ts';
 import type { Failure } from '../../../../../lib/contract/instances.ts';
@@ -14,7 +14,7 @@ interface Values {
 }
 
 export class TrialMarker {
-  readonly #path: string | null;
+  #path: string | null;
   readonly #onError: (path: string, error: unknown) => void;
   #isOwn = false;
 
@@ -33,6 +33,11 @@ export class TrialMarker {
   end(): void {
     if (this.#isOwn) this.#use((path) => rmSync(path, { force: true }));
     this.#isOwn = false;
+  }
+
+  moveTo(next: string): void {
+    if (this.#isOwn) this.#use((path) => existsSync(path) && renameSync(path, next));
+    this.#path &&= next;
   }
 
   /** Returns why an earlier process failed with these values. It does so only once, so that a later start retries them. */
