@@ -22,13 +22,17 @@ beforeAll(async () => {
 });
 afterAll(async () => cluster.stop());
 
-/** Prints its value and each signal, and exits with 0 on the signal that its argument names, or at the end of its input. */
+/**
+ * Prints its value and each signal, and exits with 0 on the signal that its argument names, or at the end of its input. With WINCH it has a
+ * helper process, which ignores that signal.
+ */
 const LISTENER = `
   for (const name of ['HUP', 'INT', 'QUIT', 'TERM', 'USR1', 'USR2', 'WINCH'])
     process.on('SIG' + name, () => {
       console.log(name);
       if (name === process.argv[2]) process.exit();
     });
+  if (process.argv[2] === 'WINCH') require('node:child_process').spawn('sleep', ['600'], { stdio: 'ignore' });
   process.stdin.on('end', () => process.exit()).resume();
   console.log(process.env.V + (process.stdin.isTTY ? ' under ' + process.ppid : ''));`;
 

@@ -24,6 +24,12 @@ export interface WorkloadOptions {
 export function programWorkload({ program, place, signal, stopSignal, reloadUrl, reloadMs, onNotice }: WorkloadOptions): Workload {
   let running: { readonly program: Program; readonly started: Desired } | null = null;
   let hasExited = false;
+  let isStopping = false;
+  const send = (name: NodeJS.Signals): void => {
+    isStopping ||= name === stopSignal;
+    // The processes that a program has left behind may not know its stop signal.
+    running?.program.signal(hasExited && name === stopSignal ? 'SIGTERM' : name);
+  };
   /** Keys that have changed since the start, and reach a reloaded program only through its environment. */
   const outdatedKeys = (desired: Desired): readonly string[] => {
     const isRead = readBy(desired);
@@ -50,10 +56,11 @@ export function programWorkload({ program, place, signal, stopSignal, reloadUrl,
       const env = { ...program.env, ...variablesOfDesired(desired) };
       const ended: ProgramOptions['onEnd'] = (status, by) => {
         hasExited = true;
+        if (isStopping && stopSignal !== 'SIGTERM') send(stopSignal);
         if (by instanceof Error) onNotice(`${program.command[0] ?? ''} cannot be started: ${by.message}`);
         onEnd(status, typeof by === 'string' ? { source: 'program', signal: by } : { source: 'program', exitCode: status });
       };
-      hasExited = false;
+      [hasExited, isStopping] = [false, false];
       running = { program: new Program({ ...program, env, onEnd: ended }), started: desired };
     },
     reload: async (desired, superseded) => {
@@ -63,9 +70,8 @@ export function programWorkload({ program, place, signal, stopSignal, reloadUrl,
       running?.program.notify(signal);
       return null;
     },
-    signal: (name) => running?.program.signal(name),
-    // The processes that a program has left behind may not know its stop signal.
-    stop: () => running?.program.signal(hasExited ? 'SIGTERM' : stopSignal),
+    signal: send,
+    stop: () => send(stopSignal),
     gone: async () => running?.program.gone(),
     variables,
     usage: (desired) => ({ ...desired, pinned: { settings: (running?.started ?? desired).settings, keys: outdatedKeys(desired) } }),
