@@ -3,7 +3,7 @@
 // The script needs patchelf and tini-static.
 
 import { execFileSync } from 'node:child_process';
-import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 
 import { ensurePart, entryPoints } from './build.mjs';
@@ -39,8 +39,11 @@ if (
   process.exit(2);
 }
 
-/** @type {(from: string, to: string) => void} */
-const copy = (from, to) => cpSync(from, join(target, to), { dereference: true });
+/** `cpSync` of Node.js 24 takes a symbolic link to a file for a directory. @param {string} from @param {string} to */
+function copy(from, to) {
+  mkdirSync(dirname(join(target, to)), { recursive: true });
+  copyFileSync(from, join(target, to));
+}
 /** @type {(file: string) => string} */
 const bundled = (file) => readFileSync(join(ROOT, 'dist', file), 'utf8');
 /** @type {(file: string, pattern: RegExp) => string[]} */

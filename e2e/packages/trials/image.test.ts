@@ -115,7 +115,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await Promise.all(running.map(end));
-  for (const node of NODES) buildah('rm', node);
+  buildah('rm', '--all');
   rmSync(folder, { recursive: true, force: true });
 });
 
