@@ -98,3 +98,32 @@ test('names what is lost, recreates the group empty, and refuses the versions of
   await expectVersionsJudged();
   expect(await succeeds(voter, 'get', 'eu/shared', 'again')).toContain('new');
 });
+
+test('refuses a version of the lost group for a namespace whose move there the survivor has missed', async () => {
+  const cluster = await RealCluster.prepare({ nodes: 2, joining: 1 });
+  onTestFinished(async () => cluster.stop());
+  const [voter, replica] = [cluster.node('n1'), cluster.node('n2')];
+  voter.start();
+  await cluster.ready([voter]);
+  await cluster.addReadReplica(voter, replica);
+  await changeRegistry(cluster, '/groups', 'POST', { id: 'eu', members: ['n1'] });
+  await cluster.getAt((await cluster.put(voter, 'eu', 'k', 'old')).token, replica, 'eu', 'k');
+  await replica.kill();
+  await changeRegistry(cluster, '/routes', 'PUT', { prefix: 'eu', group: 'eu' });
+  await movesEnd(cluster, voter);
+  const { token, json } = await cluster.put(voter, 'eu', 'k', 'new');
+  await voter.kill();
+
+  expect((await confman(['recover', '--data', replica.spec.data, '--yes', '--recreate-empty', 'eu'])).code).toBe(0);
+  replica.start();
+  await until('it is healthy', async () => (await cluster.status(replica)).cluster.verdict === 'healthy');
+  // The new registry passes the epoch of the token.
+  for (const id of ['a', 'b', 'c', 'd'])
+    await until(
+      `${id} is created`,
+      async () => (await cluster.api(replica, '/cluster/groups', { method: 'POST', body: { id } })).status < 300,
+    );
+  for (const version of [token, String(json['version'])])
+    expect((await cluster.get(replica, 'eu', 'k', { 'x-confman-min-version': version })).code).toBe(LOST);
+  expect((await cluster.get(replica, 'eu', 'k')).json['value']).toBe('old');
+});

@@ -2,10 +2,10 @@
  * Groups that a recovery has recreated empty, because the surviving disk had no copy: how their moves end, and which versions went with
  * their data.
  */
-import type { Token, TokenElement } from '../../lib/contract/token.ts';
+import { REGISTRY_GROUP, type Token, type TokenElement } from '../../lib/contract/token.ts';
 import type { MoveRecord } from './import.ts';
 import { mayOverlap } from './range.ts';
-import type { Registry, RegistryMove } from './registry.ts';
+import type { GroupLoss, Registry, RegistryMove } from './registry.ts';
 import type { LedgerRow, ShardRange } from './types.ts';
 
 /** What a surviving group has recorded of a move. */
@@ -96,9 +96,18 @@ export function settleMoves(registry: Registry, { lost, startIndex, surviving }:
   return { moves, records, unsettled };
 }
 
+function predates({ group, history, index }: TokenElement, { lineages, forks }: GroupLoss): boolean {
+  return history === null ? index <= BigInt(forks[group] ?? 0) : lineages.includes(history.slice(9));
+}
+
+/** Whether a token shows that the survivor knew all routes under which one of its elements was issued. */
+function hasKnownRoutes(token: Token, element: TokenElement, { epoch }: GroupLoss): boolean {
+  return token.some(({ group, history, index }) => group === REGISTRY_GROUP && history === element.history && index <= BigInt(epoch));
+}
+
 /**
  * Finds an element of a token that may stand for a write which was lost with a group: one from before the loss, of that group or of one
- * from which the data had moved there.
+ * from which the data had moved there. Any namespace may have moved there by routes that the survivor has missed.
  *
  * @param rows moves of the data that is read, in order
  * @param isWhole whether `rows` are all moves into one group, instead of those of one namespace
@@ -109,16 +118,17 @@ export function findLostElement(
   rows: readonly LedgerRow[],
   isWhole: boolean,
 ): { readonly element: TokenElement; readonly group: string } | null {
+  for (const element of token) {
+    const losses = groups.find(({ id }) => id === element.group)?.losses ?? [];
+    if (losses.some((loss) => predates(element, loss) && !hasKnownRoutes(token, element, loss))) return { element, group: element.group };
+  }
   for (const [at, { to, toStartIndex }] of rows.entries()) {
-    for (const { startIndex, lineages, forks } of groups.find(({ id }) => id === to)?.losses ?? []) {
+    for (const loss of groups.find(({ id }) => id === to)?.losses ?? []) {
+      const { startIndex } = loss;
       const leftAt = isWhole ? Infinity : (rows[at + 1]?.fromFinalIndex ?? Infinity);
       if (leftAt < startIndex) continue;
       const earlier = toStartIndex < startIndex ? rows.slice(0, at + 1).map(({ from }) => from) : [];
-      const element = token.find(
-        ({ group, history, index }) =>
-          (group === to || earlier.includes(group)) &&
-          (history === null ? index <= BigInt(forks[group] ?? 0) : lineages.includes(history.slice(9))),
-      );
+      const element = token.find((one) => (one.group === to || earlier.includes(one.group)) && predates(one, loss));
       if (element !== undefined) return { element, group: to };
     }
   }

@@ -23,6 +23,8 @@ export interface FirstMember {
 export interface GroupLoss {
   /** Index at which the empty log begins, above every index of the lost one. */
   readonly startIndex: number;
+  /** Epoch of the survivor's registry. Later changes of the routes were lost. */
+  readonly epoch: number;
   /** Ids of the lineages before the loss. */
   readonly lineages: readonly string[];
   /** Last index of each group before the loss, for versions that name no lineage. */

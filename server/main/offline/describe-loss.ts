@@ -12,7 +12,9 @@ export function describeLoss({ group, prefixes, partitions, aborted, links }: Lo
   const routed = [...prefixes.map((prefix) => `prefix ${prefix}`), ...(partitions === 0 ? [] : [`${partitions} partitions`])];
   return [
     `group ${group} is not on this disk. Its entries, history, change requests, rollouts and audit events are lost.`,
-    routed.length === 0 ? 'Nothing is routed to it.' : `Routed to it: ${routed.join(', ')}.`,
+    routed.length === 0
+      ? 'As far as this disk knows, nothing is routed to it.'
+      : `Routed to it, as far as this disk knows: ${routed.join(', ')}.`,
     ...aborted.map(
       ({ id, to, range }) =>
         `The move ${id} to ${to} (${describeRange(range)}) is unfinished: its data is lost too, and the incomplete copy is dropped.`,
