@@ -31,6 +31,8 @@ export interface NodeSpec {
   readonly logFile: string;
   /** Path of the program; that of this checkout by default. */
   readonly program?: string | undefined;
+  /** A command that replaces itself with the node's, which is appended to it. */
+  readonly launcher?: readonly string[] | undefined;
 }
 
 export interface Ending {
@@ -100,7 +102,8 @@ export class NodeProcess {
   start(changed: Readonly<Record<string, string>> = {}): void {
     if (this.#child !== null) throw new Error(`${this.id} runs already`);
     const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(CONFMAN_|VITEST|NODE_OPTIONS|NODE_ENV)/.test(name)));
-    const child = spawn(process.execPath, [this.program, ...this.#flags(changed), '--stop-with-stdin'], {
+    const [command, ...args] = [...(this.spec.launcher ?? []), process.execPath];
+    const child = spawn(command, [...args, this.program, ...this.#flags(changed), '--stop-with-stdin'], {
       cwd: ROOT,
       env: { ...env, ...this.spec.env } as NodeJS.ProcessEnv,
       // If the test process dies, the node's standard input is closed, and the node stops.

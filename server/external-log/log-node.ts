@@ -107,6 +107,7 @@ export class LogNode implements NodeServices {
     );
     this.#checkpointer = new Checkpointer({
       limits: options.checkpoints,
+      isDiskShort: () => options.disk().isShort === true,
       backgroundCheckpoint: options.backgroundCheckpoint,
       logger,
       completed: (_group, index) => this.#group.isDurable(index),

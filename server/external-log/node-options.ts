@@ -58,6 +58,7 @@ export interface LogNodeOptions {
     readonly freeBytes: number;
     readonly dataBytes: number;
     readonly full: boolean;
+    readonly isShort?: boolean | undefined;
     readonly limit?: string | undefined;
   };
   readonly certificateReasons?: (() => readonly Reason[]) | undefined;

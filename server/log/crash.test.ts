@@ -9,7 +9,7 @@ import { confState, entry } from './testing/fixtures.ts';
 import type { GroupWrite } from './types.ts';
 
 type Command =
-  | { readonly type: 'append'; readonly parts: readonly Part[]; readonly sync: boolean }
+  | { readonly type: 'append'; readonly parts: readonly Part[]; readonly sync: boolean; readonly trim?: boolean }
   | { readonly type: 'compact'; readonly group: number; readonly keep: number }
   | { readonly type: 'run'; readonly steps: number }
   | { readonly type: 'finish' }
@@ -41,7 +41,12 @@ const mode = fc.constantFrom<CrashMode>('keep-all', 'lose-unsynced', 'tear-prefi
 const command = fc.oneof(
   {
     weight: 10,
-    arbitrary: fc.record({ type: fc.constant('append' as const), parts: fc.array(part, { maxLength: 3 }), sync: fc.boolean() }),
+    arbitrary: fc.record({
+      type: fc.constant('append' as const),
+      parts: fc.array(part, { maxLength: 3 }),
+      sync: fc.boolean(),
+      trim: fc.boolean(),
+    }),
   },
   { weight: 3, arbitrary: fc.record({ type: fc.constant('compact' as const), group: fc.nat(2), keep: fc.nat(8) }) },
   { weight: 3, arbitrary: fc.record({ type: fc.constant('run' as const), steps: fc.integer({ min: 1, max: 4 }) }) },
@@ -94,7 +99,7 @@ function randomOf(seed: number): (n: number) => number {
 function runCommand(world: World, c: Command): void {
   switch (c.type) {
     case 'append':
-      if (!world.busy && !world.failed) world.append(writesOf(world, c.parts), c.sync);
+      if (!world.busy && !world.failed) world.append(writesOf(world, c.parts), c.sync, c.trim);
       return;
     case 'compact': {
       const name = GROUPS[c.group]!;

@@ -56,6 +56,8 @@ export class SegmentLog implements LogStore {
   #closedCleanly: boolean;
   #busy = false;
   #wantsScrub = false;
+  /** Whether the running append trims the log. */
+  #trims = false;
   #closed = false;
   #failure: Error | null = null;
   /** Size of the torn tail that opening cut, for the node's own log. */
@@ -110,7 +112,9 @@ export class SegmentLog implements LogStore {
     try {
       const { isScrubbing } = this;
       if (isScrubbing) this.#continueScrub();
-      let mustSync = isScrubbing || options?.sync !== false;
+      this.#trims = options?.trim === true;
+      if (this.#trims) this.#dirty.add(this.#segments.current);
+      let mustSync = isScrubbing || this.#trims || options?.sync !== false;
       for (const group of this.#groups.numbered()) this.#putUnwritten(group);
       // Entries are moved first, while the file still holds every entry that the index names.
       if (writes.length > 0 || isScrubbing) this.#relocation.step((group, entry) => this.#putCopy(group, entry));
@@ -332,7 +336,7 @@ export class SegmentLog implements LogStore {
     done();
   }
 
-  /** Removes the oldest segment if no entry in it is needed any more. At most one per append. */
+  /** Removes the oldest segment if no entry in it is needed any more. At most one per append, unless that trims. */
   #reclaim(): void {
     const oldest = this.#segments.live[0];
     if (oldest === undefined || oldest === this.#segments.current) return;
@@ -341,6 +345,7 @@ export class SegmentLog implements LogStore {
     }
     this.#segments.retireOldest();
     this.#relocation.plan();
+    if (this.#trims) this.#reclaim();
   }
 
   /** Stops the log after a failed write or sync, because the state of the disk is unknown then. */

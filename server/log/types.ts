@@ -42,6 +42,8 @@ export interface AppendOptions {
    * or a vote are synced anyway. Default `true`.
    */
   readonly sync?: boolean | undefined;
+  /** Syncs in any case, and then removes all old segments that are no longer needed, instead of one. */
+  readonly trim?: boolean | undefined;
 }
 
 /**

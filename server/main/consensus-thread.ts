@@ -90,7 +90,7 @@ async function start(): Promise<void> {
       awaited: (group) => engine.awaited(group),
       reopened: (group, state) => {
         engine.opened(group, state);
-        disk.watchState(group, () => state.machine.usedBytes());
+        disk.watchState(group, state.machine);
       },
       closed: (group) => {
         disk.forgetState(group);
@@ -148,7 +148,7 @@ function replicasOf(node: ConsensusNode): Parameters<typeof backupsOf>[2] {
     groups: () =>
       (node.host?.groups() ?? []).flatMap((group) => {
         const replica = serving(group);
-        return replica === null ? [] : [{ group, sizeBytes: replica.machine.sizeBytes() }];
+        return replica === null ? [] : [{ group, sizeBytes: replica.machine.usedBytes() }];
       }),
     moment: () => {
       const purges = JSON.stringify(node.host?.groups().map((group) => serving(group)?.machine.encryption().purged));

@@ -1,12 +1,17 @@
 import { readdir, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Logger } from '../node/runtime.ts';
+import type { StateMachine } from '../state/types.ts';
+
+type Sized = Pick<StateMachine, 'sizeBytes' | 'usedBytes'>;
 
 export interface DiskState {
   readonly freeBytes: number;
   readonly dataBytes: number;
   /** Whether writes that need space are refused. */
   readonly full: boolean;
+  /** Whether less than the reserve is free, so that the logs are kept short. */
+  readonly isShort?: boolean | undefined;
   /** The limit that is crossed, in words. */
   readonly limit?: string | undefined;
 }
@@ -24,7 +29,7 @@ export class DiskWatch {
   readonly #reserveBytes: number;
   readonly #stateBytesMax: number;
   readonly #logger: Logger;
-  readonly #states = new Map<string, () => number>();
+  readonly #states = new Map<string, Sized>();
   #state: DiskState = { freeBytes: Number.MAX_SAFE_INTEGER, dataBytes: 0, full: false };
   #looks = 0;
   #stopped = false;
@@ -42,8 +47,8 @@ export class DiskWatch {
   }
 
   /** Counts a group's state towards `stateBytesMax`. */
-  watchState(group: string, sizeBytes: () => number): void {
-    this.#states.set(group, sizeBytes);
+  watchState(group: string, state: Sized): void {
+    this.#states.set(group, state);
   }
 
   /** Stops counting a group that is no longer on this node. */
@@ -55,9 +60,17 @@ export class DiskWatch {
     this.#stopped = true;
   }
 
+  /** Free pages of the states, which writes reuse. They stand in for at most half of the reserve, because the logs cannot use them. */
+  #reusableBytes(): number {
+    let bytes = 0;
+    for (const state of this.#states.values()) bytes += state.sizeBytes() - state.usedBytes();
+    return Math.min(bytes, this.#reserveBytes / 2);
+  }
+
   #crossed(freeBytes: number, stateBytes: number): string | undefined {
     const mib = (bytes: number): string => `${Math.round((10 * bytes) / 2 ** 20) / 10} MiB`;
-    if (freeBytes < this.#reserveBytes) return `${mib(freeBytes)} of disk are free, and disk-reserve is ${mib(this.#reserveBytes)}`;
+    if (freeBytes < this.#reserveBytes && freeBytes + this.#reusableBytes() < this.#reserveBytes)
+      return `${mib(freeBytes)} of disk are free, and disk-reserve is ${mib(this.#reserveBytes)}`;
     return stateBytes > this.#stateBytesMax
       ? `the state has ${mib(stateBytes)}, and state-bytes-max is ${mib(this.#stateBytesMax)}`
       : undefined;
@@ -77,7 +90,7 @@ export class DiskWatch {
       const { bavail, bsize } = await statfs(this.#dir);
       const freeBytes = bavail * bsize;
       let stateBytes = 0;
-      for (const sizeBytes of this.#states.values()) stateBytes += sizeBytes();
+      for (const state of this.#states.values()) stateBytes += state.usedBytes();
       const isSized = this.#looks % SIZE_EVERY === 0;
       const dataBytes = isSized ? await treeBytes(this.#dir) : this.#state.dataBytes;
       this.#looks += 1;
@@ -87,7 +100,7 @@ export class DiskWatch {
         const fields = { dir: this.#dir, freeBytes, reserveBytes: this.#reserveBytes, stateBytes, stateBytesMax: this.#stateBytesMax };
         this.#logger(full ? 'error' : 'info', full ? 'storage-full' : 'storage-recovered', fields);
       }
-      this.#state = { freeBytes, dataBytes, full, limit };
+      this.#state = { freeBytes, dataBytes, full, isShort: freeBytes < this.#reserveBytes, limit };
     } catch {
       // A file may vanish between listing and looking, and a state may close in between. The next look then has the right sizes.
     }

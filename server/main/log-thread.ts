@@ -62,7 +62,7 @@ async function start(): Promise<void> {
       published: (group) => engine.publish(group),
       reopened: (group, state) => {
         engine.opened(group, state);
-        disk.watchState(group, () => state.machine.usedBytes());
+        disk.watchState(group, state.machine);
       },
       membersChanged: () => engine.membersChanged(node.group.members()),
       fatal,
@@ -87,7 +87,7 @@ async function start(): Promise<void> {
     backups: backupsOf(data, files, {
       groups: () => {
         const machine = node.group.machine(DEFAULT_GROUP);
-        return machine === null ? [] : [{ group: DEFAULT_GROUP, sizeBytes: machine.sizeBytes() }];
+        return machine === null ? [] : [{ group: DEFAULT_GROUP, sizeBytes: machine.usedBytes() }];
       },
       // A cluster with a shared log has only one group, so nothing moves.
       moment: () => ({ epoch: 0, missing: [], moving: false, purges: '' }),

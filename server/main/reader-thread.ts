@@ -1,11 +1,24 @@
 /** Entry of the reader thread, which does long reads for the other threads. */
 import { existsSync } from 'node:fs';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
+import { freeBytes } from '../disk/durable.ts';
 import { ScanServer } from '../node/threads/scan.ts';
 import { SqliteStateReader } from '../state/sqlite-state-reader.ts';
 import { Keyring } from '../encryption/keyring.ts';
+import type { ReaderThreadData } from './thread-messages.ts';
 
-const keyring = new Keyring(workerData as SharedArrayBuffer);
-const server = new ScanServer((path) => SqliteStateReader.open(path, { indexed: true, keyring }), existsSync);
+const { keys, dir, reserveBytes } = workerData as ReaderThreadData;
+
+/** An index may be far behind when writes are refused, and must not take the reserve from the log. */
+function hasSpace(): boolean {
+  try {
+    return freeBytes(dir) >= reserveBytes;
+  } catch {
+    return false;
+  }
+}
+
+const keyring = new Keyring(keys);
+const server = new ScanServer((path) => SqliteStateReader.open(path, { indexed: true, keyring }), existsSync, hasSpace);
 
 parentPort?.on('message', (message: { readonly type: 'serve'; readonly port: MessagePort }) => server.serve(message.port));

@@ -54,3 +54,10 @@ export interface WebThreadData {
 }
 
 export type FromWeb = { readonly type: 'listening' } | { readonly type: 'failed'; readonly message: string };
+
+export interface ReaderThreadData {
+  readonly keys: SharedArrayBuffer;
+  /** The data directory. */
+  readonly dir: string;
+  readonly reserveBytes: number;
+}

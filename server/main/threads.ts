@@ -6,7 +6,7 @@ import type { NodeSettings } from '../config/node-settings.ts';
 import type { EngineClientInit } from '../node/threads/protocol.ts';
 // Threads inherit the driver that is loaded when they start. Without one, each would choose its own.
 import '../sqlite/driver.ts';
-import type { ConsensusThreadData, FromConsensus, ToConsensus } from './thread-messages.ts';
+import type { ConsensusThreadData, ReaderThreadData, FromConsensus, ToConsensus } from './thread-messages.ts';
 import type { Keyring } from '../encryption/keyring.ts';
 import { readKeyFile } from '../encryption/key-file.ts';
 
@@ -68,8 +68,9 @@ export class NodeThreads {
     };
     this.#consensus = this.#start('consensus', settings.log.length > 0 ? 'log-thread' : 'consensus-thread', data);
     this.#consensus.on('message', (message: FromConsensus) => this.#receive(message));
+    const reading: ReaderThreadData = { keys, dir: settings.data, reserveBytes: settings.diskReserveBytes };
     // Until consensus is online, new threads would get its V8 flags and never shrink their heaps (`v8-tuning.ts`).
-    this.#reader = once(this.#consensus, 'online').then(() => this.#start('reader', 'reader-thread', keys));
+    this.#reader = once(this.#consensus, 'online').then(() => this.#start('reader', 'reader-thread', reading));
   }
 
   #start(name: string, file: string, workerData: unknown): Worker {

@@ -50,6 +50,7 @@ export interface ConsensusNodeOptions {
     readonly freeBytes: number;
     readonly dataBytes: number;
     readonly full: boolean;
+    readonly isShort?: boolean | undefined;
     readonly limit?: string | undefined;
   };
   readonly certificateReasons?: (() => readonly Reason[]) | undefined;

@@ -53,6 +53,7 @@ export class Serving {
       reserve: clock.reserve,
       observer: this.#observer(),
       storageFull: () => disk().full,
+      isDiskShort: () => disk().isShort === true,
       awaitsHandover: (group) => this.#handover.isExpected(group),
       received: (group) => noteReceived(identity, group),
       firstMembers: members,

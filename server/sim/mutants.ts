@@ -123,7 +123,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'a log that is cut before the state behind it is durable',
     rule: 'R13',
     file: 'server/node/snapshots/checkpoints.ts',
-    find: 'const durable = replica.machine.checkpoint();',
+    find: 'const durable = replica.machine.checkpoint(this.#options.isDiskShort?.());',
     put: 'const durable: number | null = replica.machine.applied().index;',
     alarm: /goes out of service: the log of group default starts after/,
     seedsMax: 60,

@@ -218,7 +218,7 @@ export class SimNode {
         if (event === 'replica-quarantined') watcher.quarantined(this, String(fields?.['reason']));
       },
       drawId: () => this.#random.u32().toString(16).padStart(8, '0'),
-      disk: () => ({ freeBytes: 0, dataBytes: 0, full: this.storageFull }),
+      disk: () => ({ freeBytes: 0, dataBytes: 0, full: this.storageFull, isShort: this.storageFull }),
       observer: {
         published: (group) => watcher.published(this, group),
         awaited: () => watcher.awaited(this),

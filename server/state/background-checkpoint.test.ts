@@ -62,3 +62,22 @@ test('makes no file where the state has gone', () => {
     expect(readdirSync(dir)).toEqual([]);
   });
 });
+
+test('a write-ahead log that has grown large shrinks again, and can be emptied once nobody reads it', () => {
+  inTempDir((dir) => {
+    const path = join(dir, 'state.db');
+    const h = new Harness(SqliteStateMachine.open(path, { create: GENESIS }));
+    const walMebibytes = (): number => statSync(`${path}-wal`).size / 2 ** 20;
+    for (let i = 0; i < 70; i += 1) h.run(write('a', [put(`k${i}`, VALUE.repeat(10))]));
+    expect(walMebibytes()).toBeGreaterThan(64);
+    h.machine.checkpoint();
+    h.run(write('a', [put('k', 'v')]));
+    expect(walMebibytes()).toBe(64);
+    const reader = new Database(path, { readonly: true });
+    reader.exec('BEGIN; SELECT * FROM meta');
+    expect([h.machine.checkpoint(true), walMebibytes()]).toEqual([h.log.index, 64]);
+    reader.close();
+    expect([h.machine.checkpoint(true), walMebibytes()]).toEqual([h.log.index, 0]);
+    h.machine.close();
+  });
+});

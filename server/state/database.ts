@@ -24,16 +24,21 @@ const COMMON: Pragmas = [
   ['trusted_schema', 'OFF', 0],
 ];
 
+/** Size to which a write-ahead log shrinks when it starts over. Steady writes need less, so they do not make it grow again each time. */
+const WAL_KEPT_BYTES = 64 * 1024 * 1024;
+const WRITER_BUSY_MS = 1000;
+
 const WRITER: Pragmas = [
   ['journal_mode', 'WAL', 'wal'],
   // The log can rebuild the state, so a commit needs no fsync. A checkpoint still writes the write-ahead log before the file.
   ['synchronous', 'NORMAL', 1],
   // Checkpoints happen when the owner asks for them, between turns of the loop.
   ['wal_autocheckpoint', '0', 0],
+  ['journal_size_limit', String(WAL_KEPT_BYTES), WAL_KEPT_BYTES],
   // A larger page cache costs memory in every group, and makes applying no faster.
   ['cache_size', '-8192', -8192],
   // Readers delay the writer for moments only, when they first open the file. Anything that takes longer is a second writer.
-  ['busy_timeout', '1000', 1000],
+  ['busy_timeout', String(WRITER_BUSY_MS), WRITER_BUSY_MS],
   ...COMMON,
 ];
 
@@ -94,6 +99,17 @@ export function connectWriter(path: string): Connection {
   return withNamedErrors('write', () => connect(new Database(path), WRITER));
 }
 
+/** Empties the write-ahead log of the writer, unless a reader uses it. SQLite first makes its pages durable in the state's file. */
+export function truncateWal({ sqlite }: Connection): void {
+  // Waiting for a reader would stop the loop.
+  sqlite.pragma('busy_timeout = 0');
+  try {
+    sqlite.pragma('wal_checkpoint(TRUNCATE)');
+  } finally {
+    sqlite.pragma(`busy_timeout = ${WRITER_BUSY_MS}`);
+  }
+}
+
 /**
  * Opens the index beside a state (`search-index/`), and creates the file if there is none.
  *
@@ -107,6 +123,8 @@ export function connectIndex(
   try {
     for (const pragma of ['journal_mode = WAL', `synchronous = ${synchronous}`, 'cache_size = -8192', 'temp_store = MEMORY'])
       sqlite.pragma(pragma);
+    // The index has automatic checkpoints, at 4 MiB.
+    sqlite.pragma(`journal_size_limit = ${8 * 1024 * 1024}`);
     return { sqlite, mark: sqlite.pragma('user_version', { simple: true }) as number };
   } catch (error) {
     sqlite.close();

@@ -15,7 +15,7 @@ import { type Progress, readProgress } from './apply/progress.ts';
 import { prepareStatements } from './apply/statements.ts';
 import { decodeCommand } from './codec.ts';
 import { contentHash } from './content-hash.ts';
-import { type Connection, connectMemory, connectWriter } from './database.ts';
+import { type Connection, connectMemory, connectWriter, truncateWal } from './database.ts';
 import { isBlank, migrate } from './ddl.ts';
 import { StateCorruptionError, StateFormatError, namedStateError, withNamedErrors } from './errors.ts';
 import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
@@ -238,12 +238,14 @@ export class SqliteStateMachine implements StateMachine {
   }
 
   /** Index that is durable after a checkpoint. In memory that is the applied index, because nothing can be made durable. */
-  checkpoint(): number | null {
+  checkpoint(truncates = false): number | null {
     const { appliedIndex } = this.#progress;
     if (this.path === null) return appliedIndex;
     return withNamedErrors('write', () => {
       const { busy, log, checkpointed } = this.#walFrames('PASSIVE');
-      return busy === 0 && log === checkpointed ? appliedIndex : null;
+      if (busy !== 0 || log !== checkpointed) return null;
+      if (truncates) truncateWal(this.#connection);
+      return appliedIndex;
     });
   }
 

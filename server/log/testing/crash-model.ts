@@ -137,13 +137,13 @@ export class World {
     this.store = MemoryLogStore.open(this.disk, this.options);
   }
 
-  append(writes: readonly GroupWrite[], sync: boolean): void {
+  append(writes: readonly GroupWrite[], sync: boolean, trim = false): void {
     const steps = writes.flatMap(stepsOf);
     for (const step of steps) step(this.model);
     this.pending.push(...steps);
     const at = this.pending.length;
     const durableThen = copy(this.model);
-    const synced = sync || writes.some((w) => w.entries !== undefined || w.snapshot !== undefined);
+    const synced = sync || trim || writes.some((w) => w.entries !== undefined || w.snapshot !== undefined);
     this.busy = true;
     this.store.append(
       writes,
@@ -159,7 +159,7 @@ export class World {
         this.busy = false;
         this.failed = true;
       },
-      { sync },
+      { sync, trim },
     );
   }
 

@@ -62,12 +62,17 @@ const SYNC_BYTES = 512 * 1024;
 /** Pause before the next attempt at a checkpoint that a long reader has kept from completing. */
 const RETRY_MS = 1000;
 
+/** Interval between two checkpoints while the disk is short. An idle state gets them too: a reader or follower may have held its logs. */
+const SHORT_INTERVAL_MS = 1000;
+
 export interface CheckpointerOptions {
   readonly limits?: CheckpointLimits | undefined;
   /** Copies pages on another thread. Without it the consensus thread copies all of them. */
   readonly backgroundCheckpoint?: BackgroundCheckpoint | undefined;
   /** Syncs the write-ahead log of the state at a path. */
   readonly syncWal?: ((path: string) => Promise<void>) | undefined;
+  /** Whether so little of the disk is free that checkpoints are frequent, and truncate the write-ahead log. */
+  readonly isDiskShort?: (() => boolean) | undefined;
   readonly logger: Logger;
   /** Called when the state of a group is durable up to `index`. */
   readonly completed: (group: string, index: number, nowMs: number) => void;
@@ -128,7 +133,8 @@ export class Checkpointer {
     if (!this.#last.has(replica.group)) this.#last.set(replica.group, last);
     const applied = replica.machine.applied().index;
     if (last.owedSinceMs !== null && nowMs - last.owedSinceMs < RETRY_MS) return;
-    const isDue = last.owedSinceMs !== null || (nowMs - last.atMs >= this.#limits.intervalMs && applied > last.index);
+    const isUrgent = nowMs - last.atMs >= SHORT_INTERVAL_MS && this.#options.isDiskShort?.() === true;
+    const isDue = isUrgent || last.owedSinceMs !== null || (nowMs - last.atMs >= this.#limits.intervalMs && applied > last.index);
     if (!isDue && applied === last.seen) return;
     const bytes = replica.machine.walBytes();
     if (!isDue && bytes < this.#limits.walBytes) {
@@ -206,7 +212,7 @@ export class Checkpointer {
   }
 
   #complete(replica: CheckpointSubject, nowMs: number): void {
-    const durable = replica.machine.checkpoint();
+    const durable = replica.machine.checkpoint(this.#options.isDiskShort?.());
     if (durable === null) {
       const last = this.#last.get(replica.group);
       if (last !== undefined) last.owedSinceMs = nowMs;

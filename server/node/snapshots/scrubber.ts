@@ -9,6 +9,7 @@ import { StateCorruptionError } from '../../state/errors.ts';
 import type { NodeGroups } from '../node-groups.ts';
 import type { Logger, Runtime } from '../runtime.ts';
 import type { FileStateStorage, StateSwitch } from './file-state-storage.ts';
+import { Shrinker } from './shrinker.ts';
 
 /** A log from which entries can be removed for good. */
 export interface ScrubbedLog {
@@ -48,12 +49,14 @@ const mebibytes = (bytes: number): string => `${Math.ceil(bytes / 2 ** 20)} MiB`
 
 export class Scrubber {
   readonly #options: ScrubberOptions;
+  readonly #shrinker: Shrinker;
   /** Scrub index up to which each group's state file is clean, in this process. */
   readonly #copied = new Map<string, number>();
   #step: Pick<NodeEncryption, 'scrub' | 'detail'> = { scrub: 'queued', detail: null };
 
   constructor(options: ScrubberOptions) {
     this.#options = options;
+    this.#shrinker = new Shrinker(options);
     options.runtime.after(ROUND_MS, () => void this.#run());
   }
 
@@ -70,7 +73,7 @@ export class Scrubber {
       const machine = groups?.machine(group) ?? null;
       const index = machine?.encryption().scrubIndex ?? 0;
       if (machine === null || index <= storage.scrubbedIndex(group) || groups?.view(group).condition !== 'ok') return [];
-      return { group, index, sizeBytes: machine.sizeBytes() };
+      return { group, index, sizeBytes: machine.usedBytes() };
     });
   }
 
@@ -79,6 +82,7 @@ export class Scrubber {
     if (signal.aborted) return;
     let pauseMs = ROUND_MS;
     try {
+      await this.#shrinker.run();
       await this.#round();
     } catch (error) {
       this.#enter('blocked', `its last attempt failed and will be retried: ${error instanceof Error ? error.message : String(error)}`);

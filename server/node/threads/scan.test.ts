@@ -65,3 +65,28 @@ test('an index leaves the processor to writes while there are many, and catches 
     client.close();
   }
 });
+
+test('an index does not grow while space is short, and continues afterwards', async () => {
+  const disk = { hasSpace: false, portions: 0 };
+  const advanceIndex = (): unknown => ({ isMore: true, newest: (disk.portions += 1) });
+  const server = new ScanServer(
+    () => ({ read: () => ({ data: null }), advanceIndex }) as unknown as StateReader,
+    () => true,
+    () => disk.hasSpace,
+  );
+  const { port1, port2 } = new MessageChannel();
+  server.serve(port2);
+  const client = new ScanClient(port1);
+  vi.useFakeTimers({ toFake: ['setTimeout'] });
+  try {
+    await client.scan('state-g-1.db', 1, { type: 'registry' });
+    vi.advanceTimersByTime(10_000);
+    expect(disk.portions).toBe(0);
+    disk.hasSpace = true;
+    vi.advanceTimersByTime(10_000);
+    expect(disk.portions).toBeGreaterThan(0);
+  } finally {
+    vi.useRealTimers();
+    client.close();
+  }
+});

@@ -92,12 +92,19 @@ const READERS_MAX = GROUPS_MAX;
 export class ScanServer {
   readonly #openReader: (path: string) => StateReader;
   readonly #exists: (path: string) => boolean;
+  readonly #hasSpace: () => boolean;
   readonly #readers = new Map<string, StateReader>();
   #advancing: NodeJS.Timeout | null = null;
   /** Sum of the newest revisions of all states when they were last checked, and the time of that. */
   #looked = { newest: 0, atMs: 0 };
 
-  constructor(openReader: (path: string) => StateReader, exists: (path: string) => boolean = () => true) {
+  /** @param hasSpace whether the indexes may grow */
+  constructor(
+    openReader: (path: string) => StateReader,
+    exists: (path: string) => boolean = () => true,
+    hasSpace: () => boolean = () => true,
+  ) {
+    this.#hasSpace = hasSpace;
     this.#exists = exists;
     this.#openReader = openReader;
   }
@@ -109,6 +116,7 @@ export class ScanServer {
     const isOver = (): boolean => performance.now() - startedMs > INDEX_MS;
     // An open connection would keep the disk blocks of a removed state and of its index.
     for (const path of this.#readers.keys()) if (!this.#exists(path)) this.#close(path);
+    if (!this.#hasSpace()) return this.#later(INDEX_IDLE_MS);
     let newest = 0;
     let isMore = false;
     for (const reader of this.#readers.values()) {

@@ -25,6 +25,7 @@ export class DiskQueue {
   #queued: Item[] = [];
   #singles: Single[] = [];
   #writing = false;
+  #wantsTrim = false;
   #counters = { appends: 0, entries: 0 };
 
   /**
@@ -68,6 +69,12 @@ export class DiskQueue {
     this.start();
   }
 
+  /** Frees the space of compacted entries without waiting for further writes. */
+  trim(): void {
+    this.#wantsTrim = true;
+    void this.alone('', () => null).then(() => this.start());
+  }
+
   /** Drops the queued writes of a closed group. */
   forget(group: string): void {
     this.#queued = this.#queued.filter((item) => item.group !== group);
@@ -85,7 +92,9 @@ export class DiskQueue {
       const write = single.write();
       if (write !== null) writes.push(write);
     }
-    if (writes.length === 0 && !this.#log.isScrubbing) {
+    const trim = this.#wantsTrim;
+    this.#wantsTrim = false;
+    if (writes.length === 0 && !trim && !this.#log.isScrubbing) {
       this.#confirm(items, singles);
       return;
     }
@@ -102,7 +111,7 @@ export class DiskQueue {
       },
       (error) => this.#failed(error),
       // The log may skip the sync for a commit index alone. Entries, snapshots, terms and votes are always synced.
-      { sync: false },
+      { sync: false, trim },
     );
   }
 

@@ -73,6 +73,8 @@ export interface HostOptions {
   readonly observer: HostObserver;
   /** Whether writes that need space are refused at present. */
   readonly storageFull: () => boolean;
+  /** Whether so little of the disk is free that the log keeps no tail. */
+  readonly isDiskShort?: (() => boolean) | undefined;
   /** Whether a group's writes wait for a leader with free space, instead of being refused. */
   readonly awaitsHandover?: ((group: string) => boolean) | undefined;
   /** Peer addresses from this node's settings. They are tried when a member is not at its recorded address. */
@@ -145,7 +147,10 @@ export class ReplicaHost implements NodeGroups {
     this.#cutter = new LogCompactor(options.log, limits, CONTACT_TIMEOUTS * electionTicks * tickMs);
     const completed = (group: string, index: number, nowMs: number): void => {
       const replica = this.#replicas.get(group);
-      if (replica !== undefined) this.#cutter.cut(replica, index, nowMs);
+      if (replica === undefined) return;
+      if (options.isDiskShort?.() !== true) return this.#cutter.cut(replica, index, nowMs);
+      this.#cutter.cut(replica, index, nowMs, 0);
+      this.#disk.trim();
     };
     this.#checkpointer = new Checkpointer({ ...options, limits, completed, resume });
   }
