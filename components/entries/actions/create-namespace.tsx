@@ -4,7 +4,7 @@ import { useMutation, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import type { NewNamespace } from './new-namespace-dialog.tsx';
 import { NewNamespaceDialog } from './new-namespace-dialog.tsx';
-import { ConfmanError } from '../../../lib/client/errors.ts';
+import { isNotFound } from '../../../lib/client/errors.ts';
 import { refreshAfterWrite } from '../review/submit.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
@@ -44,7 +44,7 @@ export function CreateNamespace({ parent, noun = 'namespace', onClose, onCreated
       await reader.client.namespaces.get(namespace, LATEST);
       return true;
     } catch (error) {
-      if (error instanceof ConfmanError && error.status === 404) return false;
+      if (isNotFound(error)) return false;
       throw error;
     }
   }

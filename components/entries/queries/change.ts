@@ -1,6 +1,6 @@
 /** Reads what one write has changed, and the current state of its keys. */
 import type { UseQueryOptions } from '@tanstack/react-query';
-import { isConfmanError } from '../../../lib/client/errors.ts';
+import { isConfmanError, isNotFound } from '../../../lib/client/errors.ts';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { AuditEvent, Entry, Revision } from '../../../lib/contract/model.ts';
 import type { Reader } from '../../shell/queries/reader.ts';
@@ -17,7 +17,7 @@ export async function unlessMissing<T>(read: Promise<Answer<T>>): Promise<T | nu
   try {
     return (await read).data;
   } catch (error) {
-    if (isConfmanError(error) && error.status === 404) return null;
+    if (isNotFound(error)) return null;
     throw error;
   }
 }

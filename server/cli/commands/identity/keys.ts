@@ -1,5 +1,5 @@
 import { COMMAND } from '../../../config/command-name.ts';
-import { isConfmanError } from '../../../../lib/client/errors.ts';
+import { isNotFound } from '../../../../lib/client/errors.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
 import { confirm, print } from '../../print.ts';
@@ -61,7 +61,7 @@ export async function revokeKey(run: Run, [id = '']: readonly string[]): Promise
     throw new CommandError('nothing was revoked');
   await withClient(run, async ({ client, read, write, output }) => {
     const { data } = await client.keys.revoke(id, write).catch(async (error: unknown) => {
-      if (!isConfmanError(error) || error.status !== 404) throw error;
+      if (!isNotFound(error)) throw error;
       const named = (await client.keys.list({ ...read, limit: 1000 }).all()).filter((key) => key.name === id && key.revokedAt === null);
       if (named.length === 0) throw error;
       throw new CommandError(
