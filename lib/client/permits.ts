@@ -187,7 +187,9 @@ export class Permits {
     const { signal } = reporting;
     const current = { status, stop: () => reporting.abort(), isKnown: before?.isKnown ?? false };
     const isDown = status === 'unready' || status === 'failing';
-    const namespaces = running.slice(0, SWITCH_NAMESPACES_MAX).map(({ namespace }) => ({ namespace }));
+    // The hold that a proof ends may be that of a source.
+    const named = status === 'proven' ? running.flatMap((one) => one.layers ?? one) : running;
+    const namespaces = named.slice(0, SWITCH_NAMESPACES_MAX).map(({ namespace }) => ({ namespace }));
     const endMs = isDown ? Infinity : environment.now() + SILENT_MS;
     const report = async (): Promise<void> => {
       if (status === 'ready' && !current.isKnown) return;
@@ -329,7 +331,8 @@ export class Permits {
         lasting,
         repeatable: 'always',
       });
-      return data.state;
+      // A gateway may respond with an object of its own.
+      return 'state' in data ? data.state : null;
     } catch (error) {
       // Nodes up to 0.2.0 do not have the route, and those up to 0.4.0 take no availability.
       const isUnknown = isUnknownField(error) && AVAILABILITIES.some((one) => one === body.status);

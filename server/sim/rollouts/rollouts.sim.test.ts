@@ -12,6 +12,7 @@ const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
   'a killed process raises no limit': [1962],
   'a pause names an instance that keeps being killed': [626, 1590, 1854, 3503],
   'an instance is listed between two requests for its permit': [2752],
+  'an instance that starts ends the hold of a rollback in its source': [700_254],
   'the checks keep to the conditions of the guide': [1946, 2217, 2330, 2341, 2392, 2468, 2796, 2846],
 };
 
