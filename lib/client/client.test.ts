@@ -395,6 +395,7 @@ describe('ends', () => {
     other.script(() => versioned(`${history}/1:1`, entry));
     expect(await failure(client().config.get('app', 'k'))).toMatchObject({ status: foreign.status, retryable: true });
     expect(await failure(client().config.put('app', 'k', { value: 'v' }))).toMatchObject({ status: foreign.status });
+    expect(await failure(client().policies.put('app', {}))).toMatchObject({ status: foreign.status });
     expect((await client({ endpoints: [server.url, other.url] }).config.get('app', 'k')).meta.endpoint).toBe(other.url);
   });
 

@@ -109,12 +109,12 @@ export async function openStream(parts: HttpParts, attempt: Attempt): Promise<Op
 
 /**
  * Some gateways respond to a host that they do not know with an empty body, or with an object of their own. Only a 200 always has a body.
- * Entries are recognised by the token, or by their fields if a proxy drops that header.
+ * Entries and policies are recognised by the token, or by their fields if a proxy drops that header.
  */
 function isForeign({ status, headers }: FetchAnswer, body: string, path: string): boolean {
   if (body === '') return status === 200;
-  const isUnproven = /\/namespaces\/[^/]+\/(?:config|batch|inherited)/.test(path) && headers.get('x-confman-token') === null;
-  return !(isUnproven ? /"(?:items|namespace|key|value|revisions?)"/ : /^\s*[[{]/).test(body);
+  const isUnproven = /\/namespaces\/[^/]+\/(?:config|batch|inherited|policy)/.test(path) && headers.get('x-confman-token') === null;
+  return !(isUnproven ? /"(?:items|namespace|key|value|revisions?|path)"/ : /^\s*[[{]/).test(body);
 }
 
 /** The API sends no HTML. */
