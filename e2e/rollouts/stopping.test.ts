@@ -58,6 +58,15 @@ test.concurrent.for(['WINCH', 'USR1'])(
   },
 );
 
+test.concurrent('a server behind a wrapper that dies of the stop signal gets no other', async ({ expect, onTestFinished }) => {
+  const fleet = await Fleet.open(cluster, onTestFinished);
+  const server = listener(fleet, 'HUP').slice(1).map(shellWord).join(' ');
+  fleet.spawn('run', ['--stop-signal', 'USR2', '--grace', '3s', '--', 'sh', '-c', `${server}; :`]);
+  await until('the program has started', () => fleet.starts[0] === 'good');
+  await fleet.stop(0, 'SIGUSR2');
+  expect(fleet.starts[0]).not.toContain('TERM');
+});
+
 test.concurrent('the stop signal ends a run that waits for the cluster', async ({ expect, onTestFinished }) => {
   const fleet = await Fleet.open(cluster, onTestFinished);
   const away = createServer((socket) => socket.destroy());

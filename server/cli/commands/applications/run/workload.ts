@@ -56,7 +56,8 @@ export function programWorkload({ program, place, signal, stopSignal, reloadUrl,
       const env = { ...program.env, ...variablesOfDesired(desired) };
       const ended: ProgramOptions['onEnd'] = (status, by) => {
         hasExited = true;
-        if (isStopping && stopSignal !== 'SIGTERM') send(stopSignal);
+        // A wrapper that the signal has killed may leave a server that is still stopping gracefully.
+        if (isStopping && stopSignal !== 'SIGTERM' && by !== stopSignal) send(stopSignal);
         if (by instanceof Error) onNotice(`${program.command[0] ?? ''} cannot be started: ${by.message}`);
         onEnd(status, typeof by === 'string' ? { source: 'program', signal: by } : { source: 'program', exitCode: status });
       };
