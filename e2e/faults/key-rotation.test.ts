@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
@@ -49,8 +49,14 @@ test.each(['by default', 'in --state'])('run follows its key file, and saves its
   const flags = where === 'by default' ? [] : ['--state', state];
   const client = run({ CONFMAN_KEY_FILE: keyFile }, flags);
   await client.runsWith('first');
+  await saved('first');
 
   writeFileSync(keyFile, `${next.secret}\n`);
+  // Until the old key is refused, streams and reports stay with it.
+  await cluster.put(node, 'shop', 'V', 'between');
+  await client.runsWith('between');
+  await saved('between');
+  expect(readdirSync(dirname(state)).filter((name) => name.endsWith('.json')).length).toBeLessThanOrEqual(2);
   expect((await cluster.api(node, `/keys/${old.id}`, { method: 'DELETE' })).status).toBeLessThan(300);
   await cluster.put(node, 'shop', 'V', 'second');
   await client.runsWith('second');

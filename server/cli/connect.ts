@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { createClient } from '../../lib/client/create-client.ts';
 import { readFileIfAny } from '../../lib/client/node/atomic-file.ts';
 import { authoritiesIn } from '../../lib/client/node/certificate-authorities.ts';
-import { followFile } from '../../lib/client/node/followed-file.ts';
 import { tokenIn } from '../../lib/client/node/token-file.ts';
 import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import { clientTable } from '../config/client-table.ts';
@@ -12,6 +11,7 @@ import { allSettingNames } from '../config/setting-names.ts';
 import { resolveSettings } from '../config/sources.ts';
 import { isLoopback } from '../config/units.ts';
 import { forwardingReads } from './forward-reads.ts';
+import { followingKeyFile } from './key-file.ts';
 import { CookieJar, savedLogin } from './saved-logins.ts';
 import { historyOfToken, StateFile, stateFilePath } from './state-file.ts';
 import type { ConfmanClient } from '../../lib/client/create-client.ts';
@@ -36,7 +36,7 @@ export interface Connection {
   readonly endpoints: readonly string[];
   /** What identifies the credential: the API key, the token's file, or the saved session. */
   readonly key: string | null;
-  /** Sets the listener that is called before the first request with each new key of `--key-file`. */
+  /** Sets the listener that is called when another key of `--key-file` has come into use. */
   readonly onKeyChange: (listener: (key: string) => void) => void;
   /** Holds the session of `login`, if that is the credential. */
   readonly jar: CookieJar;
@@ -84,12 +84,13 @@ export async function connect({ flags, io, kind }: Pick<Run, 'flags' | 'io' | 'k
   let isReplaced = false;
   let wasStale = false;
   let onKeyChange: ((key: string) => void) | null = null;
-  const { fetch, close } = httpFetch({ ca: values.ca === null ? undefined : authoritiesIn(values.ca) });
+  const { fetch: direct, close } = httpFetch({ ca: values.ca === null ? undefined : authoritiesIn(values.ca) });
+  const fetch = files.key === undefined ? direct : followingKeyFile(direct, files.key, values.key ?? '', (next) => onKeyChange?.(next));
   const options: ClientOptions = {
     source: 'cli',
     headers: reader === null ? {} : { 'x-confman-client': reader.name },
     endpoints,
-    key: files.key === undefined ? (key ?? undefined) : keyIn(files.key, values.key ?? '', (next) => onKeyChange?.(next)),
+    key: key ?? undefined,
     fetch: noting(jar.wrap(WRITING.has(kind) ? forwardingReads(fetch) : fetch), endpoints, met),
     session,
     onNotice: (notice) => {
@@ -139,18 +140,6 @@ export async function connect({ flags, io, kind }: Pick<Run, 'flags' | 'io' | 'k
       }
     },
   };
-}
-
-/** Follows the file of an API key. A replacement that cannot be a key is ignored. */
-function keyIn(file: string, first: string, onChange: (key: string) => void): () => string {
-  let last = first.trim();
-  return followFile(file, first, (text) => {
-    const key = text.trim();
-    if (key === last || !/^[\x21-\x7e]{16,}$/.test(key)) return null;
-    last = key;
-    onChange(key);
-    return key;
-  });
 }
 
 function callOptions(values: ClientValues, io: Io): WriteOptions {

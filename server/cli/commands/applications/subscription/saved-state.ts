@@ -1,6 +1,6 @@
 /** The files of `run` and `render`: the client's last known good state, and markers for commands that are still owed. */
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { replaceFile } from '../../../../../lib/client/node/atomic-file.ts';
 import { LastKnownGood } from '../../../../../lib/client/node/last-known-good.ts';
@@ -73,8 +73,7 @@ export class SavedState implements AnswerCache {
     this.#path = shared;
     try {
       for (const name of existsSync(dirname(old)) ? readdirSync(dirname(old)) : [])
-        if (name.startsWith(basename(old)) && name.endsWith('.pending'))
-          renameSync(join(dirname(old), name), shared + name.slice(basename(old).length));
+        if (name.startsWith(basename(old)) && name.endsWith('.pending')) replaceFile(shared + name.slice(basename(old).length), '');
     } catch (error) {
       this.#failed(shared, error);
     }
