@@ -125,7 +125,14 @@ export type Notice =
   /** A read was served by a read replica that is cut off or far behind. */
   | { readonly type: 'stale-replica'; readonly message: string }
   /** An attempt failed and will be repeated. */
-  | { readonly type: 'retry'; readonly endpoint: string; readonly attempt: number; readonly delayMs: number; readonly code: string }
+  | {
+      readonly type: 'retry';
+      readonly endpoint: string;
+      readonly attempt: number;
+      readonly delayMs: number;
+      readonly code: string;
+      readonly message?: string;
+    }
   /** The cluster could not be reached, and a kept answer was returned. */
   | { readonly type: 'from-cache'; readonly path: string; readonly ageMs: number; readonly code: string }
   /** A listener or the `apply` of a view has thrown `error`, `apply` has run out of time, or `healthy` keeps failing. */

@@ -99,7 +99,14 @@ async function* reconnecting(exchange: Exchange, options: LiveOptions, live: boo
         if (error.endpoint !== null && exchange.streamShouldMove(error.endpoint) && failures++ === 0) continue;
         yield { type: 'disconnected', error };
         const delayMs = pauseBefore(failures++, exchange.retry, error.retryAfterMs, () => exchange.environment.random());
-        exchange.notify({ type: 'retry', endpoint: error.endpoint ?? '', attempt: failures, delayMs, code: error.code });
+        exchange.notify({
+          type: 'retry',
+          endpoint: error.endpoint ?? '',
+          attempt: failures,
+          delayMs,
+          code: error.code,
+          message: error.message,
+        });
         await pauseOr(exchange, delayMs, lifetime);
       }
     }

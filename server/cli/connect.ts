@@ -98,7 +98,7 @@ export async function connect({ flags, io, kind }: Pick<Run, 'flags' | 'io' | 'k
         if (notice.code === 'version-of-another-cluster') isReplaced = true;
         else if (notice.history !== null) lost.add(notice.history);
       }
-      if (notice.type !== 'stale-replica' || !wasStale) void report(notice, io);
+      if (notice.type !== 'stale-replica' || !wasStale) void report(notice, io, kind);
       wasStale ||= notice.type === 'stale-replica';
     },
     retry: { attemptsMax: 8 },
@@ -162,11 +162,14 @@ function noting(fetch: Fetch, endpoints: readonly string[], met: Map<string, str
   };
 }
 
-async function report(notice: Notice, io: Io): Promise<void> {
+async function report(notice: Notice, io: Io, kind: CommandKind): Promise<void> {
   if (notice.type === 'version-dropped' || notice.type === 'version-conflict' || notice.type === 'stale-replica')
     await io.stderr.write(`confman: ${notice.message}\n`);
-  if (notice.type === 'retry' && notice.attempt === 2 && io.stderr.isTerminal)
-    await io.stderr.write(`confman: still trying (${notice.code})\n`);
+  if (notice.type !== 'retry' || notice.attempt !== 2) return;
+  // A watch never gives up, so its outage would look like a time without changes.
+  if (kind === 'watch')
+    await io.stderr.write(`confman: no connection; the watch resumes without a gap: ${notice.message ?? notice.code}\n`);
+  else if (io.stderr.isTerminal) await io.stderr.write(`confman: still trying (${notice.code})\n`);
 }
 
 /** Returns the endpoints of the cluster that `confman up` has started in the current directory. */

@@ -1,4 +1,6 @@
 /** Messages that have to lead to the next step. */
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
 import { expect, test } from 'vitest';
 import { CliFixture } from './testing/cli-fixture.ts';
 
@@ -75,4 +77,16 @@ test('render --check exits with 8 for a difference only with --exit-code', async
   for (const options of ['--check', '--check --exit-code', '--once --exit-code', '--once', '--check --exit-code'])
     codes.push(await codeOf(options));
   expect(codes).toEqual([1, 8, 2, 0, 0]);
+});
+
+test('a watch says that it has no connection, and why', async () => {
+  const away = createServer((socket) => socket.destroy());
+  await once(away.listen(0, '127.0.0.1'), 'listening');
+  const stop = new AbortController();
+  let attempts = 0;
+  away.on('connection', () => ++attempts === 4 && stop.abort());
+  const endpoint = `http://127.0.0.1:${(away.address() as AddressInfo).port}`;
+  const { stderr } = await cli.confman(`watch a --endpoint ${endpoint}`, { interrupted: stop.signal });
+  away.close();
+  expect(stderr).toMatch(/^confman: no connection; the watch resumes without a gap: .+\n$/);
 });

@@ -30,7 +30,7 @@ export function noteReordering(byKey: ReadonlyMap<string, readonly Setting[]>, {
   }
   findSwaps(settings, ({ path }) => isInclude(path), overridden);
   for (const [{ line }, other] of [...overridden].toSorted(([a], [b]) => a.line - b.line)) {
-    const text = `an export sorts this before line ${other.line}, which may then override it: if the order matters, store the whole file as one entry`;
+    const text = `an export sorts line ${line} before line ${other.line}, which may then override it: if the order matters, store the whole file as one entry`;
     onNote({ line, text });
   }
 }

@@ -4,7 +4,7 @@ import { formatOfExport } from '../../../lib/values/documents.ts';
 import { typeOfFile, typeOfName } from '../../../lib/values/file-type.ts';
 import { planEntry } from '../../../lib/changes/plan-import.ts';
 import { valueFault } from '../../../lib/values/value-fault.ts';
-import { unreadableOver } from '../../../lib/values/unreadable-file.ts';
+import { unreadableFile, unreadableOver } from '../../../lib/values/unreadable-file.ts';
 import { CONFLICT, conflictLine } from '../../../lib/values/whole-file.ts';
 import { COMMAND } from '../../config/command-name.ts';
 import { flagOption, listOption } from '../arguments.ts';
@@ -220,13 +220,14 @@ async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, option
   const conflict = options.strict ? conflictLine(value) : null;
   const unreadable = wholeFile ? unreadableOver(now ?? replaced, value, options.strict) : null;
   if (row.kind === 'equal') plan.equal += 1;
+  else if (unreadable !== null) refuse(unreadable, undefined);
   else if (row.reason !== null) refuse(row.reason, row.valueLine);
   else if (conflict !== null) refuse(CONFLICT, conflict);
-  else if (unreadable !== null) refuse(unreadable, undefined);
   else {
     const operation = operationOf({ key: row.key, before: now, after: row.wanted, description: row.wanted.description });
     plan.changes.push({ ...origin, namespace, wholeFile, now, operation });
-    for (const text of [note, row.wanted.note, exportNote(value)]) if (typeof text === 'string') plan.notes.push({ ...origin, text });
+    for (const text of [note, row.wanted.note, exportNote(value), wholeFile && now === null && unreadableFile(value)])
+      if (typeof text === 'string') plan.notes.push({ ...origin, text });
   }
 }
 
