@@ -38,6 +38,7 @@ export const LISTED = {
   unit: {
     suite: 'long',
     files: [
+      'lib/values/ini/order.test.ts',
       'lib/values/own-parsers.test.ts',
       'server/external-log/etcd/etcd-log.test.ts',
       'server/external-log/postgres/pooler.test.ts',
