@@ -75,7 +75,7 @@ test('a node at disk-reserve shortens its logs, loses nothing to a kill, and reu
   const freeBytes = (): number => statfsSync(volume.path).bavail * statfsSync(volume.path).bsize;
   const hasLooked = async (withinBytes = MIB / 4): Promise<boolean> =>
     Math.abs((await cluster.metric(node, 'confman_disk_free_bytes')) - freeBytes()) < withinBytes;
-  const hasShortLogs = (): boolean => bytesIn(log) <= 48 * MIB && bytesIn(state, /\.db-wal$/) === 0;
+  const hasShortLogs = (): boolean => bytesIn(log) <= 64 * MIB && bytesIn(state, /\.db-wal$/) === 0;
   const leaveFree = async (mebibytes: number): Promise<void> => {
     const bytes = statSync(ballast).size + freeBytes() - mebibytes * MIB;
     if (bytes < statSync(ballast).size) truncateSync(ballast, bytes);
@@ -133,4 +133,25 @@ test('the log has a bound in bytes', async () => {
     readdirSync(folder).reduce((sum, name) => sum + (statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0), 0);
   for (let number = 0; number < 500; number++) expect((await cluster.put(node, 'big', 'k', large(number))).status).toBeLessThan(300);
   await until('the log is compacted', async () => (await cluster.put(node, 'big', 'k', 'v')).status < 300 && logBytes() < 150 * MIB);
+});
+
+test('a node that restarts while all are below their reserve needs no snapshot, for which there is no room', async () => {
+  const cluster = await RealCluster.start();
+  onTestFinished(async () => cluster.stop());
+  const short = { '--disk-reserve': '1000000GiB' };
+  const [n1, n2, n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
+  expect((await cluster.getAt((await cluster.put(n1, 'big', 'k', 'v')).token, n3, 'big', 'k')).status).toBe(200);
+  await Promise.all(cluster.nodes.map(async (node) => node.terminate()));
+  for (const node of [n1, n2]) node.start(short);
+  await until('the key is deleted', async () =>
+    [200, 404].includes((await cluster.api(n1, '/namespaces/big/config/k', { method: 'DELETE' })).status),
+  );
+  // There is one checkpoint a second, and an absent follower holds the log for three.
+  const checkpoints = async (node: NodeProcess): Promise<number> => cluster.metric(node, 'confman_state_checkpoints_total');
+  const leader = await cluster.leader([n1, n2]);
+  const before = await checkpoints(leader);
+  await until('the log has been cut', async () => (await checkpoints(leader)) > before + 5);
+  n3.start(short);
+  await until('it has the deletion', async () => (await cluster.get(n3, 'big', 'k')).status === 404);
+  expect([n1, n2].flatMap((node) => node.logged('snapshot-sending'))).toEqual([]);
 });

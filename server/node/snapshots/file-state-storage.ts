@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:
 import { open, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LogPosition } from '../../../lib/contract/model.ts';
-import { fsyncDir, writeFileDurable } from '../../disk/durable.ts';
+import { freeBytes, fsyncDir, writeFileDurable } from '../../disk/durable.ts';
 import { removeDatabase, SIDE_SUFFIXES } from '../../state/database-files.ts';
 import { StateCorruptionError, StateFormatError } from '../../state/errors.ts';
 import { confOfMembers } from '../../state/member-info.ts';
@@ -38,6 +38,8 @@ export interface StateSwitch {
 }
 
 const CHUNK_BYTES = 64 * 1024;
+/** Space that a snapshot leaves free, because a node exits when it cannot write its log. */
+const SPARE_BYTES = 32 * 1024 * 1024;
 /** Size up to which states are verified completely at every start. In larger ones, the hash of each value is checked when it is read. */
 const QUICK_CHECK_BYTES_MAX = 256 * 1024 * 1024;
 
@@ -107,6 +109,8 @@ export class FileStateStorage implements StateStorage {
   }
 
   async copy(group: string): Promise<OutgoingSnapshot> {
+    const neededBytes = (this.#live.get(group)?.machine.usedBytes() ?? 0) + SPARE_BYTES;
+    if (freeBytes(this.#dir) < neededBytes) throw new Error(`a snapshot of group ${group} needs ${neededBytes} bytes of free disk space`);
     const side = join(this.#dir, `side-out-${group}-${randomBytes(6).toString('hex')}.db`);
     const { applied, confState } = await this.#inTurn(() => this.#copies.copy(this.livePath(group), side));
     const { size } = await stat(side);

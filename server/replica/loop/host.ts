@@ -40,6 +40,8 @@ import type { ScrubbedLog } from '../../node/snapshots/scrubber.ts';
 
 /** Number of election timeouts without contact after which no log is kept for a follower. */
 const CONTACT_TIMEOUTS = 3;
+/** Tail of the log while the disk is short. A follower that restarts must not need a snapshot, for which there may be no room. */
+const SHORT_TAIL_BYTES = 4 * 1024 * 1024;
 /** Heartbeats per election timeout in idle groups. Busy groups send one at every tick. */
 const QUIET_BEATS = 3;
 
@@ -73,7 +75,7 @@ export interface HostOptions {
   readonly observer: HostObserver;
   /** Whether writes that need space are refused at present. */
   readonly storageFull: () => boolean;
-  /** Whether so little of the disk is free that the log keeps no tail. */
+  /** Whether so little of the disk is free that the log keeps only a short tail. */
   readonly isDiskShort?: (() => boolean) | undefined;
   /** Whether a group's writes wait for a leader with free space, instead of being refused. */
   readonly awaitsHandover?: ((group: string) => boolean) | undefined;
@@ -149,7 +151,7 @@ export class ReplicaHost implements NodeGroups {
       const replica = this.#replicas.get(group);
       if (replica === undefined) return;
       if (options.isDiskShort?.() !== true) return this.#cutter.cut(replica, index, nowMs);
-      this.#cutter.cut(replica, index, nowMs, 0);
+      this.#cutter.cut(replica, index, nowMs, SHORT_TAIL_BYTES);
       this.#disk.trim();
     };
     this.#checkpointer = new Checkpointer({ ...options, limits, completed, resume });

@@ -73,11 +73,14 @@ export class LogCompactor {
     }
   }
 
-  /** @param durable applied index of the checkpoint that has just been completed */
-  cut(replica: CompactedReplica, durable: number, nowMs: number, tailEntries: number = this.#limits.tailEntries): void {
+  /**
+   * @param durable applied index of the checkpoint that has just been completed
+   * @param tailBytes the most that the tail keeps, if that is less than usual
+   */
+  cut(replica: CompactedReplica, durable: number, nowMs: number, tailBytes?: number): void {
     const log = this.#log.group(replica.group);
-    const { followerEntriesMax } = this.#limits;
-    const tail = Math.max(durable - tailEntries, log.tailStart(durable, bytesFor(tailEntries)));
+    const { tailEntries, followerEntriesMax } = this.#limits;
+    const tail = tailBytes === 0 ? durable : Math.max(durable - tailEntries, log.tailStart(durable, tailBytes ?? bytesFor(tailEntries)));
     let keepFrom = tail;
     const { progress, lastIndex } = replica.status();
     for (const [id, { state, match, pendingSnapshot }] of progress ?? []) {
