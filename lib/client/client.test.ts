@@ -387,7 +387,7 @@ describe('ends', () => {
     { status: 200, headers: { 'content-type': 'text/html' }, body: '<html>' },
     { status: 200, headers: { 'content-type': 'text/plain' }, body: 'OK' },
     { status: 200, body: '' },
-    { status: 200, headers: { 'content-type': 'application/json', 'x-request-id': 'of-the-gateway' }, body: '{"message":"ok"}' },
+    { status: 200, headers: { 'content-type': 'application/json', 'x-request-id': 'of-the-gateway' }, body: '{"path":"/api"}' },
     { status: 307, headers: { location: '/login' } },
     { status: 502, body: 'bad gateway' },
   ] as Scripted[])("takes a proxy's response for an outage of that endpoint: %j", async (foreign) => {
@@ -395,8 +395,18 @@ describe('ends', () => {
     other.script(() => versioned(`${history}/1:1`, entry));
     expect(await failure(client().config.get('app', 'k'))).toMatchObject({ status: foreign.status, retryable: true });
     expect(await failure(client().config.put('app', 'k', { value: 'v' }))).toMatchObject({ status: foreign.status });
-    expect(await failure(client().policies.put('app', {}))).toMatchObject({ status: foreign.status });
+    expect(await failure(client().policies.put('', {}))).toMatchObject({ status: foreign.status });
     expect((await client({ endpoints: [server.url, other.url] }).config.get('app', 'k')).meta.endpoint).toBe(other.url);
+  });
+
+  test('a watch leaves an endpoint that responds with something else than events', async () => {
+    server.script(() => ({ status: 200, headers: { 'content-type': 'application/json' }, body: '{}' }));
+    other.script(() => ({
+      headers: { 'content-type': 'text/event-stream' },
+      body: 'event: compacted\ndata: {"oldest":"1:9","token":""}\n\n',
+    }));
+    const watch = client({ endpoints: [server.url, other.url] }).watch({});
+    expect((await watch.next()).value).toMatchObject({ type: 'compacted' });
   });
 
   test('does not retry a request that is too large for a proxy', async () => {

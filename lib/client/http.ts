@@ -113,8 +113,9 @@ export async function openStream(parts: HttpParts, attempt: Attempt): Promise<Op
  */
 function isForeign({ status, headers }: FetchAnswer, body: string, path: string): boolean {
   if (body === '') return status === 200;
-  const isUnproven = /\/namespaces\/[^/]+\/(?:config|batch|inherited|policy)/.test(path) && headers.get('x-confman-token') === null;
-  return !(isUnproven ? /"(?:items|namespace|key|value|revisions?|path)"/ : /^\s*[[{]/).test(body);
+  const isUnproven =
+    /\/(?:namespaces\/[^/]+\/(?:config|batch|inherited|policy)|v1\/policy)/.test(path) && headers.get('x-confman-token') === null;
+  return !(isUnproven ? /"(?:items|namespace|key|value|revisions?|inForce|weaker)"/ : /^\s*[[{]/).test(body);
 }
 
 /** The API sends no HTML. */

@@ -188,8 +188,9 @@ export class Permits {
     const current = { status, stop: () => reporting.abort(), isKnown: before?.isKnown ?? false };
     const isDown = status === 'unready' || status === 'failing';
     // The hold that a proof ends may be that of a source.
-    const named = status === 'proven' ? running.flatMap((one) => one.layers ?? one) : running;
-    const namespaces = named.slice(0, SWITCH_NAMESPACES_MAX).map(({ namespace }) => ({ namespace }));
+    const sources = status === 'proven' ? running.flatMap(({ layers }) => layers ?? []) : [];
+    const names = new Set([...running, ...sources].map(({ namespace }) => namespace));
+    const namespaces = [...names].slice(0, SWITCH_NAMESPACES_MAX).map((namespace) => ({ namespace }));
     const endMs = isDown ? Infinity : environment.now() + SILENT_MS;
     const report = async (): Promise<void> => {
       if (status === 'ready' && !current.isKnown) return;

@@ -192,6 +192,8 @@ async function* watchOnce(
     close();
   }
   if (lifetime.signal.aborted) throw lifetime.error(lifetime.signal.reason);
+  // A node begins with a bookmark, so this may be a gateway's own response.
+  if (events === 0) exchange.streamFailed(endpoint);
   throw new ConfmanError('unreachable', 'the stream ended', { retryable: true, endpoint });
 }
 
