@@ -167,8 +167,7 @@ async function report(notice: Notice, io: Io, kind: CommandKind): Promise<void> 
     await io.stderr.write(`confman: ${notice.message}\n`);
   if (notice.type !== 'retry' || notice.attempt !== 2) return;
   // A watch never gives up, so its outage would look like a time without changes.
-  if (kind === 'watch')
-    await io.stderr.write(`confman: no connection; the watch resumes without a gap: ${notice.message ?? notice.code}\n`);
+  if (kind === 'watch') await io.stderr.write(`confman: no connection, still trying: ${notice.message ?? notice.code}\n`);
   else if (io.stderr.isTerminal) await io.stderr.write(`confman: still trying (${notice.code})\n`);
 }
 

@@ -20,7 +20,7 @@ export function followingKeyFile(fetch: Fetch, file: string, first: string, onCh
     if (next === used) return response;
     await response.text();
     const retried = await send(url, init, next);
-    if (retried.status !== 401 && retried.status < 500 && key !== next) {
+    if (retried.status < 300 && key !== next) {
       key = next;
       onChange(next);
     }

@@ -88,5 +88,5 @@ test('a watch says that it has no connection, and why', async () => {
   const endpoint = `http://127.0.0.1:${(away.address() as AddressInfo).port}`;
   const { stderr } = await cli.confman(`watch a --endpoint ${endpoint}`, { interrupted: stop.signal });
   away.close();
-  expect(stderr).toMatch(/^confman: no connection; the watch resumes without a gap: .+\n$/);
+  expect(stderr).toMatch(/^confman: no connection, still trying: .+\n$/);
 });

@@ -226,10 +226,17 @@ async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, option
   else {
     const operation = operationOf({ key: row.key, before: now, after: row.wanted, description: row.wanted.description });
     plan.changes.push({ ...origin, namespace, wholeFile, now, operation });
-    for (const text of [note, row.wanted.note, exportNote(value), wholeFile && now === null && unreadableFile(value)])
+    for (const text of [
+      note,
+      row.wanted.note,
+      exportNote(value),
+      wholeFile && now === null && unreadableFile(value) !== null && STORED_ENCRYPTED,
+    ])
       if (typeof text === 'string') plan.notes.push({ ...origin, text });
   }
 }
+
+const STORED_ENCRYPTED = 'is still encrypted, and is stored as it is';
 
 function exportNote(value: string): string | null {
   const format = formatOfExport(value);

@@ -186,5 +186,5 @@ test('an import refuses a pointer for a new key too, and names an encrypted file
   expect(await confman('import keys -y')).toMatchObject({ code: 1, stdout: expect.stringContaining('Git LFS') as string });
   write({ 'other/a/vault': '$ANSIBLE_VAULT;1.1;AES256\n31\n' });
   const { code, stdout, stderr } = await confman('import other -y');
-  expect([code, stdout + stderr]).toEqual([0, expect.stringContaining('still encrypted with Ansible Vault')]);
+  expect([code, stdout + stderr]).toEqual([0, expect.stringContaining('still encrypted, and is stored')]);
 });
