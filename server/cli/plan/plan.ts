@@ -226,19 +226,12 @@ async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, option
   else {
     const operation = operationOf({ key: row.key, before: now, after: row.wanted, description: row.wanted.description });
     plan.changes.push({ ...origin, namespace, wholeFile, now, operation });
-    for (const text of [
-      note,
-      row.wanted.note,
-      exportNote(value),
-      wholeFile && now === null && unreadableFile(value) !== null && STORED_ENCRYPTED,
-    ])
-      if (typeof text === 'string') plan.notes.push({ ...origin, text });
+    for (const text of [note, row.wanted.note, contentNote(value)]) if (typeof text === 'string') plan.notes.push({ ...origin, text });
   }
 }
 
-const STORED_ENCRYPTED = 'is still encrypted, and is stored as it is';
-
-function exportNote(value: string): string | null {
+function contentNote(value: string): string | null {
+  if (unreadableFile(value) !== null) return 'is still encrypted, and is stored as it is';
   const format = formatOfExport(value);
   return format === null ? null : `becomes one entry; for one per key, use ${COMMAND} import --from ${format}`;
 }
