@@ -26,14 +26,50 @@ const NEIGHBOURS: readonly Release[] = [
   { namespace: 'prod', job: 'other' },
 ];
 
-/** Two hours in steps of a minute. */
-const always = (value: number): string => `${value}+0x120`;
+/** In steps of a minute. */
+const always = (value: number): string => `${value}+0x150`;
 const HEALTHY: Metrics = {
   'up{}': always(1),
   'confman_cluster_verdict{verdict="unavailable"}': always(0),
   'confman_cluster_verdict{verdict="healthy"}': always(1),
   'confman_raft_has_leader{group="default"}': always(1),
   'confman_backup_last_success_timestamp_seconds{}': always(0),
+};
+
+/** A value for two hours, and then another. */
+const fault = (bad: number, good = 0): string => `${bad}+0x120 ${good}+0x30`;
+const reason = (code: string): Metrics => ({ [`confman_cluster_reason{code="${code}",member="n1"}`]: '1+0x120 stale' });
+
+/** The cause of each alert, as the nodes export it. */
+const CAUSES: Readonly<Record<string, Metrics>> = {
+  Unavailable: { 'confman_cluster_verdict{verdict="unavailable"}': fault(1) },
+  Degraded: { 'confman_cluster_verdict{verdict="healthy"}': fault(0, 1) },
+  NodeDown: { 'up{pod="other"}': fault(0, 1) },
+  AllNodesDown: { 'up{}': '_x121 1+0x30' },
+  NoLeader: { 'confman_raft_has_leader{group="default"}': fault(0, 1) },
+  PeerUnreachable: reason('node-unreachable'),
+  FrequentElections: { 'confman_raft_term{group="default"}': '1+1x120 121+0x30' },
+  WritesStalled: reason('writes-stalled'),
+  ApplyStalled: reason('apply-stalled'),
+  ReplicationLag: { 'confman_raft_follower_lag_entries{group="default"}': fault(5000) },
+  ReadReplicaStale: { 'confman_read_replica_staleness_seconds{}': fault(60) },
+  DiskLow: { 'confman_disk_free_bytes{}': fault(1e9, 1e10) },
+  StorageFull: reason('storage-full'),
+  ReplicaQuarantined: reason('replica-quarantined'),
+  ReplicasDiffer: { 'confman_state_differs{group="default"}': fault(1) },
+  EncryptionKeyMissing: reason('encryption-key-missing'),
+  EncryptionOff: reason('encryption-off'),
+  ScrubBlocked: reason('scrub-blocked'),
+  ClockSkew: reason('clock-ahead'),
+  CertificateExpiring: { 'confman_certificate_expiry_timestamp_seconds{setting="tls-cert"}': fault(86_400, 1e8) },
+  BackupMissing: { 'confman_backup_last_success_timestamp_seconds{}': fault(-86_400, 7200) },
+  RestartsHeld: { 'confman_restart_holds{}': fault(1) },
+  InstancesOnFallback: { 'confman_instances_behind{condition="fallback"}': fault(2) },
+  StoreUnreachable: reason('store-unreachable'),
+  StoreRefusesWrites: reason('store-refuses-writes'),
+  StoreStandbyMissing: reason('store-standby-missing'),
+  StoreWentBack: { 'confman_shared_log_went_back{}': fault(1) },
+  DuplicateNodeName: reason('duplicate-node-name'),
 };
 
 /** @returns what promtool objects to; nothing if it succeeds */
@@ -49,7 +85,7 @@ function rulesOf({ namespace, job }: Release): Rules {
 }
 
 /** Loads the rules of all releases. Returns nothing if exactly these alerts fire, each once and for `PROD`. */
-function differences(metrics: Metrics, alerts: readonly string[]): string {
+function differences(metrics: Metrics, alerts: readonly string[], time = '2h'): string {
   const folder = mkdtempSync(join(tmpdir(), 'confman-alerts-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const put = (name: string, content: object): string => {
@@ -65,7 +101,7 @@ function differences(metrics: Metrics, alerts: readonly string[]): string {
   );
   const firing = {
     expr: 'count by (alertname, namespace, job) (ALERTS{alertstate="firing"})',
-    eval_time: '2h',
+    eval_time: time,
     exp_samples: alerts.map((name) => ({ labels: `{alertname="${name}",namespace="prod",job="confman"}`, value: 1 })),
   };
   const files = releases.map((release, at) => put(`rules-${at}.yaml`, rulesOf(release)));
@@ -103,6 +139,16 @@ describe.runIf(promtool !== null && helm !== null)('beside healthy releases, a r
 
   test('whose pods are gone has its alert', () => {
     expect(differences({}, ['ConfmanAllNodesDown'])).toBe('');
+  });
+
+  test('has a cause in this test for every alert', () => {
+    const alerts = rulesOf(PROD).groups.flatMap(({ rules }) => rules.map(({ alert }) => alert.replace('Confman', '')));
+    expect(Object.keys(CAUSES)).toEqual(alerts);
+  });
+
+  test.each(Object.entries(CAUSES))('raises %s alone, and clears it when the cause ends', (name, cause) => {
+    const metrics = { ...HEALTHY, ...cause };
+    expect([differences(metrics, [`Confman${name}`]), differences(metrics, [], '145m')]).toEqual(['', '']);
   });
 
   test('reads no series of the others in any rule', () => {
