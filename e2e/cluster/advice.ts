@@ -1,0 +1,48 @@
+/** A cluster on which a test causes a status reason, follows the manual's advice, and sees the reason clear. */
+import { expect, onTestFinished } from 'vitest';
+import type { Reason } from '../../lib/contract/cluster.ts';
+import { confman } from './cli.ts';
+import { RealCluster, type RealClusterOptions } from './cluster.ts';
+import type { NodeProcess } from './node-process.ts';
+import { until } from './until.ts';
+
+export type Nodes = [NodeProcess, NodeProcess, NodeProcess, NodeProcess];
+
+export async function prepare(options: RealClusterOptions) {
+  const cluster = await RealCluster.prepare(options);
+  onTestFinished(async () => cluster.stop());
+  const reasonsAt = async (node: NodeProcess): Promise<readonly Reason[]> => (await cluster.status(node)).cluster.reasons;
+  return {
+    cluster,
+    nodes: cluster.nodes as Nodes,
+    reports: async (node: NodeProcess, code: string): Promise<Reason> =>
+      until(`${node.id} reports ${code}`, async () => {
+        const reasons = await reasonsAt(node);
+        return reasons.find((reason) => reason.code === code) ?? expect.unreachable(JSON.stringify(reasons));
+      }),
+    /** A node without a state can authenticate nobody, so it has no status. */
+    isNotReady: async (node: NodeProcess, cause: string): Promise<void> => {
+      await until(`${node.id} names its cause`, async () => {
+        expect((await cluster.api(node, '/health/ready', { key: null })).text).toContain(cause);
+        return true;
+      });
+      expect((await cluster.api(node, '/cluster')).json['detail']).toContain('/health/ready');
+    },
+    /** Waits until no running node reports anything, and each of them accepts a write. */
+    cleared: async (): Promise<void> => {
+      for (const node of cluster.nodes.filter(({ runs }) => runs))
+        await until(`${node.id} reports nothing`, async () => {
+          expect(await reasonsAt(node)).toEqual([]);
+          return (await cluster.put(node, 'shop', node.id, 'v')).status < 300;
+        });
+    },
+    /** Runs a command until it succeeds, as the manual advises after a 503. */
+    run: async (node: NodeProcess, ...args: readonly string[]): Promise<string> =>
+      until(`confman ${args.join(' ')}`, async () => {
+        const { code, out, err } = await confman([...args, '--endpoint', node.url], { CONFMAN_KEY: cluster.adminKey });
+        return code === 0 ? out : expect.unreachable(err);
+      }),
+  };
+}
+
+export const addressesOf = ({ url, spec }: NodeProcess): readonly string[] => ['--peer', spec.peer, '--url', url];
