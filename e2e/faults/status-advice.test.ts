@@ -37,7 +37,7 @@ test('forming, joining, member-awaited and foreign', async () => {
 
 test('node-refused, for another secret and for the disk of a replaced member', async () => {
   const { cluster, nodes, reports, cleared, run } = await prepare({});
-  const [n1, , n3] = nodes;
+  const [n1, n2, n3] = nodes;
   for (const node of nodes) node.start();
   await cleared();
   const { spec } = n3;
@@ -59,8 +59,15 @@ test('node-refused, for another secret and for the disk of a replaced member', a
   await cleared();
   await n3.terminate();
   n3.start({ '--data': oldDisk });
-  await until('the old disk is named', async () => (await reports(n1, 'node-refused')).help.includes('data directory'));
-  await n3.kill();
+  // The node exits at its first refusal, which only one member may have witnessed.
+  await n3.ended();
+  expect(n3.logged('removed')).toHaveLength(1);
+  await until('the old disk is named', async () => {
+    const statuses = await Promise.all([n1, n2].map(async (node) => cluster.status(node)));
+    return statuses.some(({ cluster: { reasons } }) =>
+      reasons.some(({ code, help }) => code === 'node-refused' && help.includes('data directory')),
+    );
+  });
   n3.start();
   await cleared();
 });
