@@ -1,5 +1,5 @@
 /**
- * Recoveries from a disk that lacks one side of a move. The survivor has received two moves and applied neither, so cutting its logs gives
+ * Recoveries from a disk that lacks one side of a move. The survivor has received three moves and applied none, so cutting its logs gives
  * every step at which it could have been cut off.
  */
 import { cpSync, rmSync } from 'node:fs';
@@ -42,11 +42,13 @@ beforeAll(async () => {
   await changeRegistry(cluster, '/groups', 'POST', { id: 'lost', members: ['n1'] });
   await route('out', 'lost');
   await route('in', 'kept');
-  for (const namespace of ['out', 'in']) tokens.set(namespace, (await cluster.put(voter, namespace, 'k', 'v')).token);
+  for (const namespace of ['out', 'in', 'both']) tokens.set(namespace, (await cluster.put(voter, namespace, 'k', 'v')).token);
   await route('marker', 'kept');
   await survivorHas('appliedIndex');
 
   await cluster.lab(survivor, { holdApply: true });
+  await route('both', 'kept');
+  tokens.set('moved', (await cluster.put(voter, 'both', 'k', 'moved')).token);
   await route('in', 'lost');
   await route('out', 'kept');
   for (const namespace of ['marker', 'rest']) await cluster.put(voter, namespace, 'k', 'end');
@@ -57,7 +59,7 @@ beforeAll(async () => {
 });
 afterAll(async () => cluster.stop());
 
-/** Gives the survivor its saved disk, with each log ending before the last command of a type, or before the last but one (`type-1`). */
+/** Gives the survivor its saved disk, with each log ending before the last command of a type, or an earlier one (`type-1`, `type-2`). */
 async function cutBefore(cuts: Readonly<Record<string, string>>): Promise<void> {
   await survivor.wipe();
   cpSync(saved, survivor.spec.data, { recursive: true });
@@ -66,10 +68,9 @@ async function cutBefore(cuts: Readonly<Record<string, string>>): Promise<void> 
   for (const [group, before] of Object.entries(cuts)) {
     const log = whole.group(group);
     const all = log.entries(log.firstIndex(), log.lastIndex() + 1, Infinity) as readonly Entry[];
-    const named = all.filter(
-      ({ type, data }) => type === 'normal' && data.length > 0 && decodeCommand(data).command.body.type === before.replace('-1', ''),
-    );
-    const end = named.at(before.endsWith('-1') ? -2 : -1)?.index ?? Number.NaN;
+    const [command, skipped = 0] = before.split(/-(?=\d)/);
+    const named = all.filter(({ type, data }) => type === 'normal' && data.length > 0 && decodeCommand(data).command.body.type === command);
+    const end = named.at(-1 - Number(skipped))?.index ?? Number.NaN;
     expect(end).toBeGreaterThan(0);
     await appendDurably(cut, { group, snapshot: log.base() });
     await appendDurably(cut, {
@@ -79,6 +80,20 @@ async function cutBefore(cuts: Readonly<Record<string, string>>): Promise<void> 
     });
   }
   for (const log of [whole, cut]) log.close();
+}
+
+async function startSurvivor(): Promise<void> {
+  survivor.start();
+  onTestFinished(async () => survivor.kill());
+  await until('it is healthy', async () => (await cluster.status(survivor)).cluster.verdict === 'healthy');
+  await until('no move runs', async () => !(await cluster.api(survivor, '/cluster/registry')).text.includes('announced'));
+}
+
+/** Commands over all groups fail unless exactly one group keeps each namespace. */
+async function expectWhole(): Promise<void> {
+  const env = { CONFMAN_ENDPOINT: survivor.url, CONFMAN_KEY: cluster.adminKey, XDG_STATE_HOME: survivor.spec.data };
+  for (const args of [['ls'], ['audit'], ['backup', join(survivor.spec.data, 'next.confman-backup')]])
+    expect(await confman(args, env)).toMatchObject({ code: 0 });
 }
 
 // `in` moves from `kept` to `lost`, and then `out` the other way.
@@ -96,11 +111,7 @@ test.each([
   const done = await confman(['recover', '--data', survivor.spec.data, '--yes', '--recreate-empty', 'lost']);
   expect(done.code, done.err).toBe(0);
   for (const [prefix, outcome] of Object.entries(expected)) if (outcome === LOST) expect(done.err).toContain(`prefix ${prefix}`);
-  survivor.start();
-  onTestFinished(async () => survivor.kill());
-  const env = { CONFMAN_ENDPOINT: survivor.url, CONFMAN_KEY: cluster.adminKey, XDG_STATE_HOME: survivor.spec.data };
-  await until('it is healthy', async () => (await cluster.status(survivor)).cluster.verdict === 'healthy');
-  await until('no move runs', async () => !(await cluster.api(survivor, '/cluster/registry')).text.includes('announced'));
+  await startSurvivor();
 
   for (const [namespace, outcome] of Object.entries(expected)) {
     const { code, json } = await cluster.get(survivor, namespace, 'k', { 'x-confman-min-version': tokens.get(namespace) ?? '' });
@@ -108,12 +119,33 @@ test.each([
     expect((await cluster.get(survivor, namespace, 'k')).status).toBe(outcome === LOST ? 404 : 200);
     expect((await cluster.put(survivor, namespace, 'next', 'v')).status).toBe(201);
   }
-  for (const args of [['ls'], ['audit'], ['backup', join(survivor.spec.data, 'next.confman-backup')]])
-    expect(await confman(args, env)).toMatchObject({ code: 0 });
+  await expectWhole();
+});
+
+// `both` moves from `default` to `kept`, which are both on the disk.
+test.each([
+  { default: 'change-routes-2', kept: 'own-range-1', disagrees: false, value: 'v' },
+  { default: 'flip-move-2', kept: 'own-range-1', disagrees: false, value: 'v' },
+  { default: 'change-routes-2', kept: 'fence-range', disagrees: true, value: 'v' },
+  { default: 'fence-range', kept: 'fence-range', disagrees: true, value: 'v' },
+  { default: 'change-routes-1', kept: 'own-range-1', disagrees: true, value: undefined },
+])('a move between survivors: default ends before $default, and the other before $kept', async ({ default: main, kept, ...expected }) => {
+  await cutBefore({ default: main, kept });
+  const recover = async (groups: string): ReturnType<typeof confman> =>
+    confman(['recover', '--data', survivor.spec.data, '--yes', '--recreate-empty', groups]);
+  const refused = await recover(expected.disagrees ? 'lost' : 'lost,kept');
+  const advice = expected.disagrees ? /nothing was changed.*disagree.*restore a backup.*--recreate-empty lost,kept/s : /does not lack kept/;
+  expect([refused.code, refused.err]).toEqual([1, expect.stringMatching(advice)]);
+  expect(await recover(expected.disagrees ? 'lost,kept' : 'lost')).toMatchObject({ code: 0 });
+  await startSurvivor();
+  expect((await cluster.get(survivor, 'both', 'k', { 'x-confman-min-version': tokens.get('moved') ?? '' })).code).toBe(LOST);
+  expect((await cluster.get(survivor, 'both', 'k')).json['value']).toBe(expected.value);
+  expect((await cluster.put(survivor, 'both', 'next', 'v')).status).toBe(201);
+  await expectWhole();
 });
 
 test('a disk is refused if its registry has not heard of a move that another group has finished', async () => {
   await cutBefore({ default: 'change-routes', kept: 'write' });
   const refused = await confman(['recover', '--data', survivor.spec.data, '--yes', '--recreate-empty', 'lost']);
-  expect([refused.code, refused.err]).toEqual([1, expect.stringMatching(/nothing was changed.*restore a backup.*disagree/s)]);
+  expect([refused.code, refused.err]).toEqual([1, expect.stringMatching(/nothing was changed.*disagree.*restore a backup/s)]);
 });

@@ -99,22 +99,30 @@ test('names what is lost, recreates the group empty, and refuses the versions of
   expect(await succeeds(voter, 'get', 'eu/shared', 'again')).toContain('new');
 });
 
-test('refuses a version of the lost group for a namespace whose move there the survivor has missed', async () => {
+test.each([
+  { name: 'lacks', members: ['n1'], flags: ['--recreate-empty', 'eu'] },
+  { name: 'has', members: undefined, flags: [] },
+])('refuses a version of a group that the survivor $name, for a namespace whose move there it has missed', async ({ members, flags }) => {
   const cluster = await RealCluster.prepare({ nodes: 2, joining: 1 });
   onTestFinished(async () => cluster.stop());
   const [voter, replica] = [cluster.node('n1'), cluster.node('n2')];
   voter.start();
   await cluster.ready([voter]);
   await cluster.addReadReplica(voter, replica);
-  await changeRegistry(cluster, '/groups', 'POST', { id: 'eu', members: ['n1'] });
+  await changeRegistry(cluster, '/groups', 'POST', { id: 'eu', members });
   await cluster.getAt((await cluster.put(voter, 'eu', 'k', 'old')).token, replica, 'eu', 'k');
+  if (members === undefined)
+    await until('the replica has the group', async () => {
+      const group = (await cluster.status(voter)).groups.find(({ id }) => id === 'eu');
+      return (group?.members.find(({ node }) => node === 'n2')?.appliedIndex ?? 0) > 1;
+    });
   await replica.kill();
   await changeRegistry(cluster, '/routes', 'PUT', { prefix: 'eu', group: 'eu' });
   await movesEnd(cluster, voter);
   const { token, json } = await cluster.put(voter, 'eu', 'k', 'new');
   await voter.kill();
 
-  expect((await confman(['recover', '--data', replica.spec.data, '--yes', '--recreate-empty', 'eu'])).code).toBe(0);
+  expect((await confman(['recover', '--data', replica.spec.data, '--yes', ...flags])).code).toBe(0);
   replica.start();
   await until('it is healthy', async () => (await cluster.status(replica)).cluster.verdict === 'healthy');
   // The new registry passes the epoch of the token.

@@ -2,7 +2,8 @@
  * Groups that a recovery has recreated empty, because the surviving disk had no copy: how their moves end, and which versions went with
  * their data.
  */
-import { REGISTRY_GROUP, type Token, type TokenElement } from '../../lib/contract/token.ts';
+import type { Token, TokenElement } from '../../lib/contract/token.ts';
+import { hasKnownRoutes } from './forks.ts';
 import type { MoveRecord } from './import.ts';
 import { mayOverlap } from './range.ts';
 import type { GroupLoss, Registry, RegistryMove } from './registry.ts';
@@ -21,12 +22,18 @@ export interface RecreatedRecord extends Pick<MoveRecord, 'move' | 'state' | 'in
   readonly range: ShardRange;
 }
 
+export interface UnsettledMove {
+  readonly move: string;
+  /** Its sides, as far as they are known. */
+  readonly groups: readonly string[];
+}
+
 export interface SettledMoves {
   /** The unfinished moves, with those that leave the ledger to be made again. */
   readonly moves: readonly RegistryMove[];
   readonly records: readonly RecreatedRecord[];
-  /** Moves that can be neither finished nor repeated: the registry does not know them, or later ones build on them. */
-  readonly unsettled: readonly string[];
+  /** Moves that can be neither finished nor repeated: their sides contradict each other or the registry, or later ones build on them. */
+  readonly unsettled: readonly UnsettledMove[];
 }
 
 export interface Survivors {
@@ -52,15 +59,21 @@ function taken({ id: move, to: group, range }: Move, index: number, fromFinalInd
 }
 
 /** Moves that a surviving group cannot take back, and that the registry has not heard of. */
-function unknownMoves({ ledger, moves }: Registry, surviving: readonly SurvivingRecord[]): string[] {
+function unknownMoves({ ledger, moves }: Registry, surviving: readonly SurvivingRecord[]): UnsettledMove[] {
   const known = new Set([...ledger.map(({ move }) => move), ...moves.map(({ id }) => id)]);
   const isFinal = ({ state, isDropping }: SurvivingRecord): boolean =>
     ['owned', 'released', 'forgotten'].includes(state) || (state === 'fenced' && isDropping);
-  return surviving.flatMap((record) => (isFinal(record) && !known.has(record.move) ? record.move : []));
+  return surviving.flatMap((record) => (isFinal(record) && !known.has(record.move) ? { move: record.move, groups: [record.group] } : []));
+}
+
+/** Whether both sides of a move keep its range, or neither has its rows. A side that has ended is null. */
+function contradict(giver: SurvivingRecord | undefined | null, taker: SurvivingRecord | undefined | null): boolean {
+  if (taker === null || taker?.state === 'owned') return giver === undefined || giver?.state === 'lifted';
+  return giver === null || !hasRows(giver);
 }
 
 /**
- * Makes both sides of each move of a lost group agree. The surviving side decides, even against the registry: rows that it has are kept,
+ * Makes both sides of each move agree. The surviving side decides, even against the registry: rows that it has are kept,
  * and an incomplete copy is never served.
  */
 export function settleMoves(registry: Registry, { lost, startIndex, surviving }: Survivors): SettledMoves {
@@ -68,19 +81,22 @@ export function settleMoves(registry: Registry, { lost, startIndex, surviving }:
   const recordOf = (group: string, move: string): SurvivingRecord | undefined => byMove.get(`${group} ${move}`);
   const survives = (id: string): boolean => !lost.has(id) && registry.groups.some((group) => group.id === id && group.state !== 'retired');
   const records: RecreatedRecord[] = [];
-  const unsettled = lost.size === 0 ? [] : unknownMoves(registry, surviving);
+  const unsettled = unknownMoves(registry, surviving);
+  const sideOf = (group: string, move: string): SurvivingRecord | undefined | null => (survives(group) ? recordOf(group, move) : null);
+  for (const { id, from, to } of [...registry.ledger.map((row) => ({ ...row, id: row.move })), ...registry.moves])
+    if (!lost.has(from) && !lost.has(to) && contradict(sideOf(from, id), sideOf(to, id))) unsettled.push({ move: id, groups: [from, to] });
   const open = [...registry.moves];
   for (const [at, row] of registry.ledger.entries()) {
     const { move: id, from, to, range, epoch } = row;
     const move = { id, from, to, range };
-    const isUntaken = lost.has(from) && survives(to) && recordOf(to, id)?.state !== 'owned';
+    const isUntaken = survives(to) && recordOf(to, id)?.state !== 'owned';
     const isUnreleased = lost.has(to) && survives(from) && hasRows(recordOf(from, id));
     const isLast = (): boolean => ![...registry.ledger.slice(at + 1), ...registry.moves].some((later) => mayOverlap(later.range, range));
     if ((isUntaken || isUnreleased) && isLast()) {
       open.push({ ...move, epoch, phase: 'announced', abort: false });
       continue;
     }
-    if (isUntaken || (isUnreleased && recordOf(from, id) === undefined)) unsettled.push(id);
+    if (isUntaken || (isUnreleased && recordOf(from, id) === undefined)) unsettled.push({ move: id, groups: [from, to] });
     if (lost.has(from)) records.push(given(move, row.fromFinalIndex));
     if (lost.has(to)) records.push(taken(move, row.toStartIndex, row.fromFinalIndex));
   }
@@ -98,11 +114,6 @@ export function settleMoves(registry: Registry, { lost, startIndex, surviving }:
 
 function predates({ group, history, index }: TokenElement, { lineages, forks }: GroupLoss): boolean {
   return history === null ? index <= BigInt(forks[group] ?? 0) : lineages.includes(history.slice(9));
-}
-
-/** Whether a token shows that the survivor knew all routes under which one of its elements was issued. */
-function hasKnownRoutes(token: Token, element: TokenElement, { epoch }: GroupLoss): boolean {
-  return token.some(({ group, history, index }) => group === REGISTRY_GROUP && history === element.history && index <= BigInt(epoch));
 }
 
 /**

@@ -31,6 +31,16 @@ export interface GroupLoss {
   readonly forks: Readonly<Record<string, number>>;
 }
 
+/** The point at which a restore or a recovery has cut the log of a group. */
+export interface GroupFork {
+  /** Last index that was kept. */
+  readonly index: number;
+  /** First term of the new lineage, above every term of the lost entries. */
+  readonly term: number;
+  /** Last epoch of the registry whose moves are all known to have ended. */
+  readonly epoch: number;
+}
+
 export interface RegistryGroup {
   readonly id: string;
   /** Names of the nodes with a replica; null for all nodes. */
@@ -53,6 +63,7 @@ export interface RegistryGroup {
    */
   readonly state: 'active' | 'retiring' | 'retired';
   readonly losses?: readonly GroupLoss[] | undefined;
+  readonly forks?: readonly GroupFork[] | undefined;
 }
 
 /** An unfinished move. It is either announced and running, or voided and waiting to be repeated or taken back. */

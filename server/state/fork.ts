@@ -10,16 +10,26 @@ import { PATTERNS_MAX } from '../../lib/contract/schemas/policies.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { assert, must } from '../../lib/kernel/assert.ts';
 import { formatClock } from '../clock/hlc.ts';
+import { withForks } from '../shards/forks.ts';
 import { type Connection, connectWriter } from './database.ts';
 import { migrate } from './ddl.ts';
 import { withNamedErrors } from './errors.ts';
 import { PEOPLE_LEVEL } from '../../lib/contract/command-levels.ts';
 import { readApplied, readCluster } from './genesis.ts';
 import { AUDIT_ORDINALS, audit, cluster, documents, lineages, meta, registry } from './schema.ts';
+import { parseRegistry, registryContent } from './registry-content.ts';
 import { confOfMembers, type MemberInfo } from './member-info.ts';
 import { prepareEncryptionRow } from './encryption/schema.ts';
 import { REWRITE_START, UNENCRYPTED } from './encryption/types.ts';
 import type { KeyUse } from './encryption/key-ids.ts';
+
+export interface GroupStart {
+  readonly group: string;
+  /** Last position that the state has applied. */
+  readonly fork: LogPosition;
+  /** Term at the start. The first election has a higher one. */
+  readonly term: number;
+}
 
 export interface Fork {
   /** New id of 8 lower-case hexadecimal digits. */
@@ -51,6 +61,22 @@ export function forkState(path: string, fork: Fork): LogPosition {
       return connection.sqlite.transaction(() => writeFork(connection, fork))();
     } finally {
       connection.sqlite.close();
+    }
+  });
+}
+
+/** Records in the registry of `default` where the log of each group is cut. Call it before the state is forked. */
+export function recordForks(path: string, starts: readonly GroupStart[]): void {
+  withNamedErrors('write', () => {
+    const { db, sqlite } = connectWriter(path);
+    try {
+      const known = parseRegistry(db.select().from(registry).get());
+      const groups = withForks(known, new Map(starts.map(({ group, fork, term }) => [group, { index: fork.index, term }])));
+      db.update(registry)
+        .set({ content: registryContent({ ...known, groups }) })
+        .run();
+    } finally {
+      sqlite.close();
     }
   });
 }

@@ -99,7 +99,7 @@ export class LostGroups {
   }
 
   /** Moves that keep this disk from being recovered. */
-  get unsettled(): readonly string[] {
+  get unsettled(): SettledMoves['unsettled'] {
     return this.#settled.unsettled;
   }
 
@@ -124,8 +124,9 @@ export class LostGroups {
    * Writes the empty state of a lost group to a new file.
    *
    * @param term higher than every term of the lost log
+   * @returns its position
    */
-  create(group: string, path: string, term: number): void {
+  create(group: string, path: string, term: number): LogPosition {
     const main = using(connectCopier(this.#path), (connection) => ({
       ...readCluster(connection).identity,
       ...must(connection.db.select().from(meta).get(), 'a state has its meta row'),
@@ -146,5 +147,6 @@ export class LostGroups {
             .run();
       }
     });
+    return position;
   }
 }

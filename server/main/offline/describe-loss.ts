@@ -11,7 +11,7 @@ function describeRange(range: ShardRange): string {
 export function describeLoss({ group, prefixes, partitions, aborted, links }: LostGroup): string {
   const routed = [...prefixes.map((prefix) => `prefix ${prefix}`), ...(partitions === 0 ? [] : [`${partitions} partitions`])];
   return [
-    `group ${group} is not on this disk. Its entries, history, change requests, rollouts and audit events are lost.`,
+    `group ${group} is missing from this disk, or given up. Its entries, history, change requests, rollouts and audit events are lost.`,
     routed.length === 0
       ? 'As far as this disk knows, nothing is routed to it.'
       : `Routed to it, as far as this disk knows: ${routed.join(', ')}.`,

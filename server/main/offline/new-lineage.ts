@@ -1,12 +1,12 @@
 /** Draws ids and terms for a cluster that continues from an old state. None of them has been used before. */
 import { randomBytes, randomInt } from 'node:crypto';
 import { join } from 'node:path';
-import type { LogPosition } from '../../../lib/contract/model.ts';
 import { writeIdentity } from '../../disk/identity-file.ts';
 import { FileLogStore } from '../../log/file-log-store.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { type NodeIdentity } from '../../replica/loop/identity.ts';
 import { appendDurably } from '../../replica/loop/open-group.ts';
+import type { GroupStart } from '../../state/fork.ts';
 import { confOfMembers, type MemberInfo } from '../../state/member-info.ts';
 
 /**
@@ -35,14 +35,6 @@ export function drawLineage(known: readonly string[]): string {
 export function drawMember(name: string, peer: string, url: string): MemberInfo {
   const incarnation = randomBytes(4).toString('hex');
   return { id: `${name}@${incarnation}`, name, incarnation, peer, url };
-}
-
-export interface GroupStart {
-  readonly group: string;
-  /** Last position that the state has applied. */
-  readonly fork: LogPosition;
-  /** Term at the start. The first election has a higher one. */
-  readonly term: number;
 }
 
 /** Durably writes a log that begins at the forks, as if a snapshot had been installed there. */

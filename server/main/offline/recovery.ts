@@ -16,14 +16,15 @@ import { decodeConfContext, membersAfter } from '../../replica/group/conf-contex
 import type { NodeIdentity } from '../../replica/loop/identity.ts';
 import { readStatePointer, statePath, writeStatePointer } from '../../node/snapshots/state-pointer.ts';
 import { copyTo, keyUseOf, type SnapshotSummary, verifySnapshot } from '../../state/snapshot.ts';
+import { removeDatabase } from '../../state/database-files.ts';
 import { StateFormatError } from '../../state/errors.ts';
-import { forkState } from '../../state/fork.ts';
+import { forkState, recordForks } from '../../state/fork.ts';
 import { LostGroups } from '../../state/lost-groups.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import type { ApplyInput } from '../../state/types.ts';
 import { Identity } from '../data-directory.ts';
 import { describeLoss } from './describe-loss.ts';
-import { drawLineage, drawMember, type GroupStart, raisedTerm, stateDirOf, writeLog, writeNewIdentity } from './new-lineage.ts';
+import { drawLineage, drawMember, raisedTerm, stateDirOf, writeLog, writeNewIdentity } from './new-lineage.ts';
 import { lockOffline } from './offline-lock.ts';
 import { reconcile } from './reconcile.ts';
 import { beginStaging, canGoOn, dropStaging, goOn, isUnfinished, putInPlace } from './staging.ts';
@@ -138,8 +139,8 @@ export class Recovery {
   /**
    * Makes the one-node cluster, and keeps the old files in a folder beside it.
    *
-   * @param recreate the groups that the disk lacks, which the operator gives up
-   * @throws RecoveryRefusedError if it lacks any others
+   * @param recreate the groups that the operator gives up, because the disk lacks them or they disagree about a move
+   * @throws RecoveryRefusedError if there are others of that kind
    */
   async run(recreate: readonly string[] = []): Promise<Recovered> {
     if (this.#identity.sharedLog !== undefined)
@@ -154,29 +155,30 @@ export class Recovery {
       const before = [...this.#groups.flatMap(({ copy }) => copy.members), ...members].find(({ name }) => name === nodeId);
       const member = drawMember(nodeId, before?.peer ?? '', before?.url ?? '');
       const message = `recovered at ${new Date().toISOString()} from the disk of ${nodeId} alone`;
-      const replayed = this.#groups.map((opened) => {
+      const pathOf = (group: string): string => statePath(stateDirOf(staging), group, 1);
+      const onDisk = this.#groups.map((opened) => {
         const { group } = opened.findings;
-        const path = statePath(stateDirOf(staging), group, 1);
-        copyTo(opened.path, path);
-        return { group, path, oldTerm: replay(opened, path) };
+        copyTo(opened.path, pathOf(group));
+        return { group, path: pathOf(group), ...replay(opened, pathOf(group)) };
       });
+      const lost = consentedLoss(new Map(onDisk.map(({ group, path }) => [group, path])), recreate);
+      const replayed = onDisk.filter(({ group }) => !recreate.includes(group));
       const keys = replayed.map(({ path }) => keyUseOf(path));
       const { restrictions, warnings } = reconcile(replayed);
-      const lost = new LostGroups(new Map(replayed.map(({ group, path }) => [group, path])));
-      requireConsent(lost, recreate);
       lost.record(nodeId);
       const recreated = lost.groups.map(({ group }) => {
-        const [path, oldTerm] = [statePath(stateDirOf(staging), group, 1), raisedTerm(Math.max(...replayed.map((one) => one.oldTerm)))];
-        lost.create(group, path, oldTerm);
-        return { group, path, oldTerm };
+        const oldTerm = raisedTerm(Math.max(...onDisk.map((one) => one.oldTerm)));
+        removeDatabase(pathOf(group));
+        return { group, oldTerm, fork: lost.create(group, pathOf(group), oldTerm) };
       });
-      const starts = [...replayed, ...recreated].map(({ group, path, oldTerm }): GroupStart => {
-        const loss = recreate.includes(group) ? { isRecreated: true, message: `${message}, which lacked ${group}: it begins empty` } : {};
-        const fork = forkState(path, { lineageId, member, message, atMs: Date.now(), keys, restrictions, ...loss });
-        makeDurable(path, group);
+      const starts = [...replayed, ...recreated].map(({ group, fork, oldTerm }) => ({ group, fork, term: raisedTerm(oldTerm) }));
+      recordForks(pathOf(DEFAULT_GROUP), starts);
+      for (const { group } of starts) {
+        const loss = recreate.includes(group) ? { isRecreated: true, message: `${message}, without ${group}: it begins empty` } : {};
+        forkState(pathOf(group), { lineageId, member, message, atMs: Date.now(), keys, restrictions, ...loss });
+        makeDurable(pathOf(group), group);
         writeStatePointer(stateDirOf(staging), group, { format: 1, generation: 1, installedAt: null });
-        return { group, fork, term: raisedTerm(Math.max(oldTerm, fork.term)) };
-      });
+      }
       await writeLog(join(staging, 'log'), starts, member);
       writeNewIdentity(
         staging,
@@ -210,7 +212,7 @@ export class Recovery {
       );
     const replayed = `${path}.replayed`;
     copyTo(opened.path, replayed);
-    const term = replay(opened, replayed);
+    const { oldTerm } = replay(opened, replayed);
     const [lost] = new LostGroups(new Map([[DEFAULT_GROUP, replayed]])).groups;
     if (lost !== undefined) {
       rmSync(replayed);
@@ -228,7 +230,7 @@ export class Recovery {
       message: `moved at ${new Date().toISOString()} from the disk of ${this.#identity.nodeId} to a log in a store`,
     });
     makeDurable(path, opened.findings.group);
-    return { fork, term: Math.max(term, fork.term) };
+    return { fork, term: oldTerm };
   }
 
   close(): void {
@@ -236,20 +238,23 @@ export class Recovery {
   }
 }
 
-function requireConsent({ groups, unsettled }: LostGroups, recreate: readonly string[]): void {
-  const ids = groups.map(({ group }) => group);
-  const stray = recreate.find((group) => !ids.includes(group));
+/** @throws RecoveryRefusedError unless the groups in `recreate` are the missing ones, and enough of those that disagree about a move */
+function consentedLoss(paths: ReadonlyMap<string, string>, recreate: readonly string[]): LostGroups {
+  const found = new LostGroups(paths);
+  const isDisputed = (group: string): boolean => found.unsettled.length > 0 && group !== DEFAULT_GROUP && paths.has(group);
+  const stray = recreate.find((group) => !isDisputed(group) && !found.groups.some((lost) => lost.group === group));
   if (stray !== undefined) throw new RecoveryRefusedError(`nothing was changed: this disk does not lack ${stray}`);
-  if (unsettled.length === 0 && ids.every((group) => recreate.includes(group))) return;
-  const otherwise =
-    unsettled.length === 0
-      ? `To give up that data, repeat this with --recreate-empty ${ids.join(',')}`
-      : `This disk cannot be recovered, because its groups disagree about the moves ${unsettled.join(', ')}`;
+  const lost = recreate.some(isDisputed) ? new LostGroups(new Map([...paths].filter(([group]) => !recreate.includes(group)))) : found;
+  const { groups, unsettled } = lost;
+  if (unsettled.length === 0 && groups.every(({ group }) => recreate.includes(group))) return lost;
+  const disputed = [...new Set(unsettled.flatMap((move) => move.groups))].filter((group) => isDisputed(group) && !recreate.includes(group));
+  const moves = [...new Set(unsettled.map(({ move }) => move))].join(', ');
   throw new RecoveryRefusedError(
     [
       'nothing was changed, because data is missing:',
       ...groups.map((group) => `  ${describeLoss(group)}`),
-      `Use a survivor that has every group, or restore a backup. ${otherwise}.`,
+      ...(moves === '' ? [] : [`  the groups on this disk disagree about the moves ${moves}, which it has received only in part.`]),
+      `Use a survivor that has every group, or restore a backup. To give up all data of these groups, repeat this with --recreate-empty ${[...groups.map(({ group }) => group), ...disputed].join(',')}.`,
     ].join('\n'),
   );
 }
@@ -303,18 +308,19 @@ function contradiction(stored: GroupLog, applied: LogPosition): string | null {
   return `the log has term ${term} at ${applied.index}, but the state has applied ${applied.term}:${applied.index}`;
 }
 
-/** Migrates the copy, and applies the rest of the log to it. @returns the last term that this disk knew */
-function replay({ log, findings }: OpenedGroup, path: string): number {
+/** Migrates the copy, and applies the rest of the log to it. @returns its last position, and the last term that this disk knew */
+function replay({ log, findings }: OpenedGroup, path: string): { readonly fork: LogPosition; readonly oldTerm: number } {
   const machine = SqliteStateMachine.open(path);
   try {
-    if (log === null) return findings.applied.term;
+    if (log === null) return { fork: findings.applied, oldTerm: findings.applied.term };
     for (let next = machine.applied().index + 1; next <= log.lastIndex();) {
       const entries = log.entries(next, log.lastIndex() + 1, BATCH_BYTES);
       if (typeof entries === 'string') throw new RecoveryRefusedError(`entries of group ${findings.group} from ${next} are ${entries}`);
       applyAll(machine, entries);
       next += entries.length;
     }
-    return log.hardState().term;
+    const { term, index } = machine.applied();
+    return { fork: { term, index }, oldTerm: Math.max(term, log.hardState().term) };
   } finally {
     machine.close();
   }

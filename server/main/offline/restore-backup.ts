@@ -10,11 +10,11 @@ import { readKeyFile } from '../../encryption/key-file.ts';
 import { idOfKey } from '../../encryption/keyring.ts';
 import { statePath, writeStatePointer } from '../../node/snapshots/state-pointer.ts';
 import { StateFormatError } from '../../state/errors.ts';
-import { type Fork, forkState } from '../../state/fork.ts';
+import { type Fork, forkState, recordForks } from '../../state/fork.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import type { MemberInfo } from '../../state/member-info.ts';
 import type { StateIdentity } from '../../state/types.ts';
-import { drawLineage, drawMember, type GroupStart, raisedTerm, stateDirOf, writeLog, writeNewIdentity } from './new-lineage.ts';
+import { drawLineage, drawMember, raisedTerm, stateDirOf, writeLog, writeNewIdentity } from './new-lineage.ts';
 import { lockOffline } from './offline-lock.ts';
 import { reconcile } from './reconcile.ts';
 import { type RestoredAccess, restoredAccess } from './restored-access.ts';
@@ -74,7 +74,9 @@ export async function restoreBackup({ file, settings, progress = () => undefined
     const pathOf = (group: string): string => statePath(stateDirOf(staging), group, 1);
     const { restrictions, warnings } = reconcile(header.groups.map(({ group }) => ({ group, path: pathOf(group) })));
     const access = restoredAccess(pathOf(DEFAULT_GROUP), Date.now());
-    const starts = header.groups.map((group) => startOf(group, stateDirOf(staging), { lineageId, member, message, restrictions }));
+    const starts = header.groups.map(({ group, term, index }) => ({ group, fork: { term, index }, term: raisedTerm(term) }));
+    recordForks(pathOf(DEFAULT_GROUP), starts);
+    for (const { group } of starts) forkDurably(group, stateDirOf(staging), { lineageId, member, message, restrictions });
     await writeLog(join(staging, 'log'), starts, member);
     writeNewIdentity(
       staging,
@@ -174,13 +176,12 @@ function checked({ clusterId, lineageId }: BackupHeader, { group, term, index }:
   }
 }
 
-function startOf({ group }: BackupGroup, dir: string, fork: Omit<Fork, 'atMs'>): GroupStart {
+function forkDurably(group: string, dir: string, fork: Omit<Fork, 'atMs'>): void {
   const path = statePath(dir, group, 1);
-  const position = forkState(path, { ...fork, atMs: Date.now() });
+  forkState(path, { ...fork, atMs: Date.now() });
   const machine = SqliteStateMachine.open(path);
   const durable = machine.checkpoint();
   machine.close();
   if (durable === null) throw new StateFormatError(`the state of group ${group} could not be made durable`);
   writeStatePointer(dir, group, { format: 1, generation: 1, installedAt: null });
-  return { group, fork: position, term: raisedTerm(position.term) };
 }

@@ -9,7 +9,7 @@ export interface BackupConsistency {
   readonly missing: readonly string[];
   /**
    * Whether a move is running, or a replica of this node has not applied a finished one. The rows of such a move could be missing from
-   * every copy.
+   * every copy, or be in two.
    */
   readonly moving: boolean;
   /** Differs between two moments if a group has erased the values of a purge in between. */
@@ -24,7 +24,8 @@ export interface BackupConsistency {
 export function backupConsistency(registry: Registry | null, applied: (group: string) => number | null, purges: string): BackupConsistency {
   if (registry === null) return { epoch: 0, missing: [], moving: false, purges };
   const groups = registry.groups.filter(({ state }) => state !== 'retired').map(({ id }) => id);
-  const behind = registry.ledger.some(({ to, toStartIndex }) => groups.includes(to) && (applied(to) ?? 0) < toStartIndex);
+  const lacks = (group: string, index: number): boolean => groups.includes(group) && (applied(group) ?? 0) < index;
+  const behind = registry.ledger.some((row) => lacks(row.to, row.toStartIndex) || lacks(row.from, row.fromFinalIndex));
   return {
     epoch: registry.epoch,
     missing: groups.filter((group) => applied(group) === null),

@@ -147,6 +147,7 @@ describe('what a backup of several groups means together', () => {
     expect(backupConsistency(null, () => null, '')).toEqual({ ...quiet, epoch: 0 });
     expect(backupConsistency(registry, applied(4), '')).toEqual(quiet);
     expect(backupConsistency(registry, applied(3), '').moving).toBe(true);
+    expect(backupConsistency(registry, () => 8, '').moving).toBe(true);
     expect(backupConsistency(registry, applied(null), '').missing).toEqual(['g']);
     const move = { id: 'm3-1', from: 'default', to: 'g', range, epoch: 3, abort: false } as const;
     expect(backupConsistency({ ...registry, moves: [{ ...move, phase: 'announced' }] }, applied(4), '').moving).toBe(true);

@@ -104,3 +104,7 @@ export function afterTimeout(engine: Engine, group: string, call: Call, failure:
   if (onTimeout === 'redirect') return new LeaderRedirect(leader);
   return call.relayed ? failure : new LeaderForward(leader, failure);
 }
+
+export function lostError(element: TokenElement, detail: string): ServiceError {
+  return refusalError(element, { kind: 'refuse', code: 'version-lost-in-restore', detail });
+}

@@ -1,11 +1,11 @@
 /** Waits until this node's registry is as new as the cluster's. A group that is unknown after that does not exist. */
 import { DEFAULT_GROUP, REGISTRY_GROUP, type Token, type TokenElement } from '../../../lib/contract/token.ts';
-import { checkHistory } from '../../consistency/token-check.ts';
+import { checkHistory, historyOf } from '../../consistency/token-check.ts';
 import type { Engine } from '../../engine/types.ts';
 import type { Call } from '../call.ts';
 import { ClientGone, type ServiceError } from '../errors.ts';
 import type { Lag } from './lag.ts';
-import { afterTimeout, notReached, notReady, refusalError, stoppingError } from './read-errors.ts';
+import { afterTimeout, lostError, notReached, notReady, refusalError, stoppingError } from './read-errors.ts';
 import type { ShardMap } from './shard-map.ts';
 import type { Waits } from './waits.ts';
 
@@ -54,7 +54,7 @@ export async function confirmRegistry(
       if (applied.kind === 'applied') {
         map.refresh();
         if (map.admits(token)) return true;
-        refuseUnknown(map, token);
+        refuseUnknown(engine, map, token);
       }
     }
     if (settled()) return false;
@@ -75,7 +75,11 @@ function refuseForeign(engine: Engine, token: Token): void {
 }
 
 /** Refuses groups and epochs that are unknown although the registry here is as new as the leader's. */
-function refuseUnknown(map: ShardMap, token: Token): void {
+function refuseUnknown(engine: Engine, map: ShardMap, token: Token): void {
+  const current = historyOf(engine, DEFAULT_GROUP);
+  const lost = token.find((element) => (element.history ?? current) !== current && !map.admits([element]));
+  if (lost !== undefined)
+    throw lostError(lost, 'the cluster was restored since then, to a time before that change of its groups or routes');
   const unknown = token.find(({ group }) => group !== REGISTRY_GROUP && !map.knows(group));
   if (unknown !== undefined) {
     const detail = `this cluster has no group ${unknown.group}`;

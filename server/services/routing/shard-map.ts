@@ -4,7 +4,9 @@
  */
 import { hash } from 'node:crypto';
 import { DEFAULT_GROUP, REGISTRY_GROUP, type Token } from '../../../lib/contract/token.ts';
+import { type Ancestry, checkHistory } from '../../consistency/token-check.ts';
 import type { Engine } from '../../engine/types.ts';
+import { isCutOff } from '../../shards/forks.ts';
 import { findLostElement } from '../../shards/losses.ts';
 import { project } from '../../shards/projection.ts';
 import { covers } from '../../shards/range.ts';
@@ -16,7 +18,7 @@ import {
   type RegistryPlacement,
   RegistryRouter,
 } from '../../shards/registry.ts';
-import { refusalError } from './read-errors.ts';
+import { lostError, refusalError } from './read-errors.ts';
 
 /** Shortest interval between two looks at the registry, unless `refresh` is called. */
 const AGE_MS_MAX = 20;
@@ -45,14 +47,12 @@ class Snapshot {
   readonly known: ReadonlySet<string>;
   /** Ids of the moves that are finished. */
   readonly done: ReadonlySet<string>;
-  readonly hasLosses: boolean;
 
   constructor(registry: Registry) {
     this.registry = registry;
     this.router = new RegistryRouter(registry);
     this.known = new Set(registry.groups.map(({ id }) => id));
     this.done = new Set(registry.ledger.map(({ move }) => move));
-    this.hasLosses = registry.groups.some(({ losses }) => losses !== undefined);
     const others = registry.groups.filter(({ id, state }) => id !== DEFAULT_GROUP && state !== 'retired').map(({ id }) => id);
     this.archived = registry.groups.filter(({ state }) => state === 'retired');
     this.live = [DEFAULT_GROUP, ...others.toSorted()];
@@ -60,7 +60,7 @@ class Snapshot {
 }
 
 export class ShardMap {
-  readonly #engine: Pick<Engine, 'read' | 'view'>;
+  readonly #engine: Pick<Engine, 'read' | 'view' | 'identity'>;
   readonly #tickMs: () => number;
   readonly #partitions = new Map<string, number>();
   #snapshot = new Snapshot(FIRST_REGISTRY);
@@ -68,7 +68,7 @@ export class ShardMap {
   /** Common index of the replica when the registry was last read. */
   #readCommon = -1;
 
-  constructor(engine: Pick<Engine, 'read' | 'view'>, tickMs: () => number) {
+  constructor(engine: Pick<Engine, 'read' | 'view' | 'identity'>, tickMs: () => number) {
     this.#engine = engine;
     this.#tickMs = tickMs;
   }
@@ -119,12 +119,13 @@ export class ShardMap {
   /**
    * What a token demands of a replica of `group` that answers about `namespace`, or about everything that the group keeps if that is null.
    *
-   * @throws ServiceError `version-lost-in-restore` if the data was lost with a group after the token was issued
+   * @throws ServiceError `version-lost-in-restore` if the token may stand for a write to that data which was lost
    */
   demand(group: string, namespace: string | null, token: Token): Demand {
     if (token.length === 0) return NOTHING;
-    if (this.#snapshot.hasLosses) this.#refuseLost(group, namespace, token);
-    const { ledger } = this.#snapshot.registry;
+    const { ledger, epoch } = this.#snapshot.registry;
+    const ancestry = epoch === 0 ? null : this.#engine.identity(DEFAULT_GROUP);
+    if (ancestry !== null && ancestry.lineages.length > 1) this.#refuseLost(group, namespace, token, ancestry);
     if (token.every((element) => element.group === group) && ledger.length === 0)
       return { elements: token, appliedMin: 0, unexplained: NOTHING.unexplained };
     if (namespace !== null) {
@@ -139,7 +140,7 @@ export class ShardMap {
     return { elements: token.filter((element) => element.group === group), appliedMin, unexplained };
   }
 
-  #refuseLost(group: string, namespace: string | null, token: Token): void {
+  #refuseLost(group: string, namespace: string | null, token: Token, ancestry: Ancestry): void {
     const { registry } = this.#snapshot;
     // A move that a recovery repeats may have been finished in the lost history.
     const open = registry.moves.map((move) => ({ ...move, fromFinalIndex: Infinity, toStartIndex: Infinity }));
@@ -147,9 +148,16 @@ export class ShardMap {
       namespace === null ? to === group : covers(range, namespace, () => this.#partitionOf(namespace)),
     );
     const lost = findLostElement(token, registry, rows, namespace === null);
-    if (lost === null) return;
-    const detail = `the data of the group ${lost.group} was lost in a recovery since then`;
-    throw refusalError(lost.element, { kind: 'refuse', code: 'version-lost-in-restore', detail });
+    if (lost !== null) throw lostError(lost.element, `the data of the group ${lost.group} was lost in a recovery since then`);
+    for (const element of token) {
+      const other = element.group === group ? undefined : registry.groups.find(({ id }) => id === element.group);
+      if (other === undefined) continue;
+      // A group that was created after the element's lineage had ended only has the same name.
+      const foreign = checkHistory({ ...element, index: BigInt(other.createdIndex) }, ancestry);
+      if (foreign !== null && foreign.code !== 'version-lost-in-restore') throw refusalError(element, foreign);
+      if (foreign !== null || isCutOff(token, element, other, rows))
+        throw lostError(element, `the cluster was restored since then, and has not kept that version of the group ${other.id}`);
+    }
   }
 
   /** Whether a move is finished, by the copy of the registry that `place` and `demand` last used. */

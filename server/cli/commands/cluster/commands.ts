@@ -142,7 +142,10 @@ export const backupCommands: readonly Declaration[] = [
     kind: 'local',
     options: [
       ['--data <dir>', 'data directory of the survivor'],
-      ['--recreate-empty <groups>', 'give up the data of these groups, which the survivor lacks; separated by commas'],
+      [
+        '--recreate-empty <groups>',
+        'give up the data of these groups, which the survivor lacks or which disagree about a move; separated by commas',
+      ],
       yesOption,
     ],
     examples: ['recover --data data'],
