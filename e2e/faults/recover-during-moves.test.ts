@@ -128,7 +128,7 @@ test.each([
   { default: 'flip-move-2', kept: 'own-range-1', disagrees: false, value: 'v' },
   { default: 'change-routes-2', kept: 'fence-range', disagrees: true, value: 'v' },
   { default: 'fence-range', kept: 'fence-range', disagrees: true, value: 'v' },
-  { default: 'change-routes-1', kept: 'own-range-1', disagrees: true, value: undefined },
+  { default: 'flip-move-1', kept: 'own-range-1', disagrees: true, value: undefined },
 ])('a move between survivors: default ends before $default, and the other before $kept', async ({ default: main, kept, ...expected }) => {
   await cutBefore({ default: main, kept });
   const recover = async (groups: string): ReturnType<typeof confman> =>
