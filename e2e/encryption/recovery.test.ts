@@ -52,6 +52,29 @@ test.each([
   for (const markers of all) expect(await markers.history('k')).toMatchObject([{ value: markers.value('k') }]);
 });
 
+test('a group that a recovery recreates empty encrypts its first write, and takes part in a rotation', async () => {
+  const fixture = await EncryptionFixture.start(RAFT, { nodes: 1, keys: [OLD_KEY] });
+  const node = fixture.cluster.node('n1');
+  const { data } = node.spec;
+  await fixture.idle();
+  await fixture.move('shop', 'other');
+  await node.terminate();
+  for (const name of readdirSync(join(data, 'state'))) if (name.startsWith('state-other')) rmSync(join(data, 'state', name));
+  expect(await confman(['recover', '--data', data, '--yes', '--recreate-empty', 'other'])).toMatchObject({ code: 0 });
+  for (const name of readdirSync(data)) if (name.startsWith('before-')) rmSync(join(data, name), { recursive: true });
+
+  await fixture.restart();
+  const markers = new Markers(fixture, 'shop');
+  await markers.put('k');
+  expect(await findTraces(fixture, markers.traces)).toEqual([]);
+  await fixture.distribute([OLD_KEY, NEW_KEY]);
+  await fixture.activate(NEW_KEY);
+  await fixture.idle();
+  fixture.writeKeys(node, [NEW_KEY]);
+  await fixture.restart();
+  expect(await markers.history('k')).toMatchObject([{ value: markers.value('k') }]);
+});
+
 test('the status advises erasing a disk only while there is a quorum', async () => {
   const fixture = await EncryptionFixture.start(RAFT);
   const { cluster } = fixture;
