@@ -126,6 +126,7 @@ test.each([
 test.each([
   { default: 'change-routes-2', kept: 'own-range-1', disagrees: false, value: 'v' },
   { default: 'flip-move-2', kept: 'own-range-1', disagrees: false, value: 'v' },
+  { default: 'fence-range', kept: 'own-range-1', disagrees: false, value: 'v' },
   { default: 'change-routes-2', kept: 'fence-range', disagrees: true, value: 'v' },
   { default: 'fence-range', kept: 'fence-range', disagrees: true, value: 'v' },
   { default: 'flip-move-1', kept: 'own-range-1', disagrees: true, value: undefined },

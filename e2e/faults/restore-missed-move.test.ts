@@ -8,7 +8,7 @@ import { until } from '../cluster/until.ts';
 
 const LOST = 'version-lost-in-restore';
 
-test('versions of lost writes are refused wherever their namespaces are now, and others are not', async () => {
+async function prepare() {
   const cluster = await RealCluster.prepare({ nodes: 1 });
   onTestFinished(async () => cluster.stop());
   const node = cluster.node('n1');
@@ -29,13 +29,39 @@ test('versions of lost writes are refused wherever their namespaces are now, and
   };
   node.start();
   await cluster.ready();
+  const file = join(cluster.folder, 'cluster.confman-backup');
+  const backUp = async (): Promise<void> =>
+    expect(await confman(['backup', file, '--endpoint', node.url], { CONFMAN_KEY: cluster.adminKey })).toMatchObject({ code: 0 });
+  const restore = async (): Promise<void> => {
+    await node.kill();
+    await node.wipe();
+    expect(await confman(['restore-backup', file, ...node.spec.flags])).toMatchObject({ code: 0 });
+    node.start();
+    await until('it is healthy', async () => (await cluster.status(node)).cluster.verdict === 'healthy');
+  };
+  return { cluster, route, write, read, backUp, restore };
+}
+
+test('a version that was lost with one group is refused after its namespace has moved to a second', async () => {
+  const { cluster, route, write, read, backUp, restore } = await prepare();
+  const kept = await write('shop', 'old');
+  await backUp();
+  const lost = await write('shop', 'lost');
+  await restore();
+  const later = await write('shop/other', 'new');
+  await changeRegistry(cluster, '/groups', 'POST', { id: 'eu' });
+  await route('shop', 'eu');
+  expect([await read('shop', lost), await read('shop', [...kept, ...later])]).toEqual([[LOST], ['old']]);
+});
+
+test('versions of lost writes are refused wherever their namespaces are now, and others are not', async () => {
+  const { cluster, route, write, read, backUp, restore } = await prepare();
   await changeRegistry(cluster, '/groups', 'POST', { id: 'eu' });
   await route('stays', 'eu');
   await route('returns', 'eu');
   for (const namespace of ['goes', 'goes-further', 'returns', 'unrelated']) await write(namespace, 'old');
   const kept = await write('stays', 'old');
-  const file = join(cluster.folder, 'cluster.confman-backup');
-  expect(await confman(['backup', file, '--endpoint', node.url], { CONFMAN_KEY: cluster.adminKey })).toMatchObject({ code: 0 });
+  await backUp();
 
   const stays = await write('stays', 'lost');
   await route('goes', 'eu');
@@ -43,11 +69,7 @@ test('versions of lost writes are refused wherever their namespaces are now, and
   await changeRegistry(cluster, '/groups', 'POST', { id: 'later' });
   await route('goes-further', 'later');
   const [goes, returns, further] = [await write('goes', 'lost'), await write('returns', 'lost'), await write('goes-further', 'lost')];
-  await node.kill();
-  await node.wipe();
-  expect(await confman(['restore-backup', file, ...node.spec.flags])).toMatchObject({ code: 0 });
-  node.start();
-  await until('it is healthy', async () => (await cluster.status(node)).cluster.verdict === 'healthy');
+  await restore();
 
   for (const versions of [goes, further]) expect(await read('goes-further', versions.slice(0, 2))).toEqual([LOST]);
 
@@ -58,8 +80,8 @@ test('versions of lost writes are refused wherever their namespaces are now, and
   expect(await read('goes', goes)).toEqual([LOST]);
   expect(await read('returns', returns)).toEqual([LOST]);
   expect(await read('goes-further', further.slice(0, 2))).toEqual([LOST]);
-  // The token shows that the routes were still those of the backup.
-  expect(await read('unrelated', stays.slice(0, 1))).toEqual(['old']);
+  // A client merges the version from a webhook with the routes that it has seen.
+  expect(await read('goes', [`${goes[1]},${kept[0]?.split(',').find((element) => element.includes('registry'))}`])).toEqual([LOST]);
   expect(await read('unrelated', [...kept, ...(await write('stays/other', 'new'))])).toEqual(['old']);
 
   await route('stays', 'default');

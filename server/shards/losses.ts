@@ -2,8 +2,7 @@
  * Groups that a recovery has recreated empty, because the surviving disk had no copy: how their moves end, and which versions went with
  * their data.
  */
-import type { Token, TokenElement } from '../../lib/contract/token.ts';
-import { hasKnownRoutes } from './forks.ts';
+import { DEFAULT_GROUP, type Token, type TokenElement } from '../../lib/contract/token.ts';
 import type { MoveRecord } from './import.ts';
 import { mayOverlap } from './range.ts';
 import type { GroupLoss, Registry, RegistryMove } from './registry.ts';
@@ -24,8 +23,8 @@ export interface RecreatedRecord extends Pick<MoveRecord, 'move' | 'state' | 'in
 
 export interface UnsettledMove {
   readonly move: string;
-  /** Its sides, as far as they are known. */
-  readonly groups: readonly string[];
+  /** A side without which the move can be settled: the one that is behind, unless that is `default`. */
+  readonly group: string;
 }
 
 export interface SettledMoves {
@@ -63,7 +62,7 @@ function unknownMoves({ ledger, moves }: Registry, surviving: readonly Surviving
   const known = new Set([...ledger.map(({ move }) => move), ...moves.map(({ id }) => id)]);
   const isFinal = ({ state, isDropping }: SurvivingRecord): boolean =>
     ['owned', 'released', 'forgotten'].includes(state) || (state === 'fenced' && isDropping);
-  return surviving.flatMap((record) => (isFinal(record) && !known.has(record.move) ? { move: record.move, groups: [record.group] } : []));
+  return surviving.flatMap((record) => (isFinal(record) && !known.has(record.move) ? { move: record.move, group: record.group } : []));
 }
 
 /** Whether both sides of a move keep its range, or neither has its rows. A side that has ended is null. */
@@ -83,8 +82,16 @@ export function settleMoves(registry: Registry, { lost, startIndex, surviving }:
   const records: RecreatedRecord[] = [];
   const unsettled = unknownMoves(registry, surviving);
   const sideOf = (group: string, move: string): SurvivingRecord | undefined | null => (survives(group) ? recordOf(group, move) : null);
-  for (const { id, from, to } of [...registry.ledger.map((row) => ({ ...row, id: row.move })), ...registry.moves])
-    if (!lost.has(from) && !lost.has(to) && contradict(sideOf(from, id), sideOf(to, id))) unsettled.push({ move: id, groups: [from, to] });
+  const unsettle = ({ id, from, to }: Move): void => {
+    const sides = survives(to) && recordOf(to, id)?.state !== 'owned' ? [to, from] : [from, to];
+    unsettled.push({ move: id, group: sides.find((side) => side !== DEFAULT_GROUP && survives(side)) ?? DEFAULT_GROUP });
+  };
+  // `default` is never behind its own ledger. It lacks a fence only after a fork by 0.4.0 or older, which no choice here mends.
+  const finished = registry.ledger.flatMap((row) =>
+    row.from === DEFAULT_GROUP && !recordOf(row.from, row.move) ? [] : { ...row, id: row.move },
+  );
+  for (const move of [...finished, ...registry.moves])
+    if (!lost.has(move.from) && !lost.has(move.to) && contradict(sideOf(move.from, move.id), sideOf(move.to, move.id))) unsettle(move);
   const open = [...registry.moves];
   for (const [at, row] of registry.ledger.entries()) {
     const { move: id, from, to, range, epoch } = row;
@@ -96,12 +103,14 @@ export function settleMoves(registry: Registry, { lost, startIndex, surviving }:
       open.push({ ...move, epoch, phase: 'announced', abort: false });
       continue;
     }
-    if (isUntaken || (isUnreleased && recordOf(from, id) === undefined)) unsettled.push({ move: id, groups: [from, to] });
+    if (isUntaken || (isUnreleased && recordOf(from, id) === undefined)) unsettle(move);
     if (lost.has(from)) records.push(given(move, row.fromFinalIndex));
     if (lost.has(to)) records.push(taken(move, row.toStartIndex, row.fromFinalIndex));
   }
   const moves = open.map((move): RegistryMove => {
     const { id, from, to, phase } = move;
+    // The copy may be ahead of a giver without a fence, and would then skip the next writes.
+    if (phase === 'announced' && recordOf(to, id)?.state === 'importing' && !recordOf(from, id)) return { ...move, abort: true };
     if (phase !== 'announced' || lost.has(from) === lost.has(to)) return move;
     const record = recordOf(lost.has(from) ? to : from, id);
     if (lost.has(from) && record?.state !== 'owned') return { ...move, abort: true };
@@ -118,7 +127,8 @@ function predates({ group, history, index }: TokenElement, { lineages, forks }: 
 
 /**
  * Finds an element of a token that may stand for a write which was lost with a group: one from before the loss, of that group or of one
- * from which the data had moved there. Any namespace may have moved there by routes that the survivor has missed.
+ * from which the data had moved there. Any namespace may have moved there by routes that the survivor has missed, unless it is known to
+ * have left after that version.
  *
  * @param rows moves of the data that is read, in order
  * @param isWhole whether `rows` are all moves into one group, instead of those of one namespace
@@ -131,7 +141,11 @@ export function findLostElement(
 ): { readonly element: TokenElement; readonly group: string } | null {
   for (const element of token) {
     const losses = groups.find(({ id }) => id === element.group)?.losses ?? [];
-    if (losses.some((loss) => predates(element, loss) && !hasKnownRoutes(token, element, loss))) return { element, group: element.group };
+    const hasLeft = ({ startIndex }: GroupLoss): boolean =>
+      rows.some(
+        ({ from, fromFinalIndex }) => from === element.group && fromFinalIndex < startIndex && element.index <= BigInt(fromFinalIndex),
+      );
+    if (losses.some((loss) => predates(element, loss) && !hasLeft(loss))) return { element, group: element.group };
   }
   for (const [at, { to, toStartIndex }] of rows.entries()) {
     for (const loss of groups.find(({ id }) => id === to)?.losses ?? []) {

@@ -23,8 +23,6 @@ export interface FirstMember {
 export interface GroupLoss {
   /** Index at which the empty log begins, above every index of the lost one. */
   readonly startIndex: number;
-  /** Epoch of the survivor's registry. Later changes of the routes were lost. */
-  readonly epoch: number;
   /** Ids of the lineages before the loss. */
   readonly lineages: readonly string[];
   /** Last index of each group before the loss, for versions that name no lineage. */
@@ -37,8 +35,6 @@ export interface GroupFork {
   readonly index: number;
   /** First term of the new lineage, above every term of the lost entries. */
   readonly term: number;
-  /** Last epoch of the registry whose moves are all known to have ended. */
-  readonly epoch: number;
 }
 
 export interface RegistryGroup {

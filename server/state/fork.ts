@@ -71,7 +71,7 @@ export function recordForks(path: string, starts: readonly GroupStart[]): void {
     const { db, sqlite } = connectWriter(path);
     try {
       const known = parseRegistry(db.select().from(registry).get());
-      const groups = withForks(known, new Map(starts.map(({ group, fork, term }) => [group, { index: fork.index, term }])));
+      const groups = withForks(known.groups, new Map(starts.map(({ group, fork, term }) => [group, { index: fork.index, term }])));
       db.update(registry)
         .set({ content: registryContent({ ...known, groups }) })
         .run();

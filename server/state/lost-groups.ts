@@ -81,7 +81,7 @@ export class LostGroups {
           surviving.push({ ...recordOf(row), group, isDropping: row.swept !== null });
       });
     for (const group of lost) forks[group] = startIndex - 1;
-    this.#loss = { startIndex, epoch: main.known.epoch, lineages: main.lineages, forks };
+    this.#loss = { startIndex, lineages: main.lineages, forks };
     // Ids of moves contain the epoch, so it has to pass those of moves that only other groups have heard of.
     this.#registry = { ...main.known, epoch };
     this.#settled = settleMoves(main.known, { lost, startIndex, surviving });

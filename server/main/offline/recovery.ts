@@ -247,14 +247,18 @@ function consentedLoss(paths: ReadonlyMap<string, string>, recreate: readonly st
   const lost = recreate.some(isDisputed) ? new LostGroups(new Map([...paths].filter(([group]) => !recreate.includes(group)))) : found;
   const { groups, unsettled } = lost;
   if (unsettled.length === 0 && groups.every(({ group }) => recreate.includes(group))) return lost;
-  const disputed = [...new Set(unsettled.flatMap((move) => move.groups))].filter((group) => isDisputed(group) && !recreate.includes(group));
+  const disputed = [...new Set(unsettled.map(({ group }) => group))];
+  const all = [...groups.map(({ group }) => group), ...disputed].join(',');
+  const otherwise = disputed.includes(DEFAULT_GROUP)
+    ? ''
+    : ` To give up all data of these groups, repeat this with --recreate-empty ${all}.`;
   const moves = [...new Set(unsettled.map(({ move }) => move))].join(', ');
   throw new RecoveryRefusedError(
     [
       'nothing was changed, because data is missing:',
       ...groups.map((group) => `  ${describeLoss(group)}`),
       ...(moves === '' ? [] : [`  the groups on this disk disagree about the moves ${moves}, which it has received only in part.`]),
-      `Use a survivor that has every group, or restore a backup. To give up all data of these groups, repeat this with --recreate-empty ${[...groups.map(({ group }) => group), ...disputed].join(',')}.`,
+      `Use a survivor that has every group, or restore a backup.${otherwise}`,
     ].join('\n'),
   );
 }

@@ -12,6 +12,7 @@ import { project } from '../../shards/projection.ts';
 import { covers } from '../../shards/range.ts';
 import {
   FIRST_REGISTRY,
+  type GroupFork,
   type Registry,
   type RegistryGroup,
   type RegistryLedgerRow,
@@ -60,15 +61,16 @@ class Snapshot {
 }
 
 export class ShardMap {
-  readonly #engine: Pick<Engine, 'read' | 'view' | 'identity'>;
+  readonly #engine: Pick<Engine, 'read' | 'view' | 'identity' | 'termAt'>;
   readonly #tickMs: () => number;
   readonly #partitions = new Map<string, number>();
   #snapshot = new Snapshot(FIRST_REGISTRY);
+  #forksOfDefault: readonly GroupFork[] = [];
   #readAtMs = -Infinity;
   /** Common index of the replica when the registry was last read. */
   #readCommon = -1;
 
-  constructor(engine: Pick<Engine, 'read' | 'view' | 'identity'>, tickMs: () => number) {
+  constructor(engine: Pick<Engine, 'read' | 'view' | 'identity' | 'termAt'>, tickMs: () => number) {
     this.#engine = engine;
     this.#tickMs = tickMs;
   }
@@ -155,7 +157,7 @@ export class ShardMap {
       // A group that was created after the element's lineage had ended only has the same name.
       const foreign = checkHistory({ ...element, index: BigInt(other.createdIndex) }, ancestry);
       if (foreign !== null && foreign.code !== 'version-lost-in-restore') throw refusalError(element, foreign);
-      if (foreign !== null || isCutOff(token, element, other, rows))
+      if (foreign !== null || isCutOff(element, other.id === DEFAULT_GROUP ? this.#forksOfDefault : (other.forks ?? [])))
         throw lostError(element, `the cluster was restored since then, and has not kept that version of the group ${other.id}`);
     }
   }
@@ -226,8 +228,14 @@ export class ShardMap {
     const { data } = this.#engine.read(DEFAULT_GROUP, { type: 'registry' });
     this.#readCommon = commonIndex;
     // The epoch may also be lower than before: a restored state can have an older registry.
-    if (data.epoch !== this.#snapshot.registry.epoch || data.ledger.length !== this.#snapshot.registry.ledger.length)
-      this.#snapshot = new Snapshot(data);
+    if (data.epoch === this.#snapshot.registry.epoch && data.ledger.length === this.#snapshot.registry.ledger.length) return;
+    this.#snapshot = new Snapshot(data);
+    // A cluster that was forked with one group had no registry to record that in. Its log shows the same.
+    const logged = (this.#engine.identity(DEFAULT_GROUP)?.lineages ?? []).flatMap(({ forkIndex: index }) => {
+      const term = index === null ? null : this.#engine.termAt(DEFAULT_GROUP, index + 1);
+      return index !== null && typeof term === 'number' ? { index, term } : [];
+    });
+    this.#forksOfDefault = [...(data.groups[0]?.forks ?? []), ...logged];
   }
 
   #partitionOf(namespace: string): number {
