@@ -35,7 +35,7 @@ const IDLE_MS_MAX = 60_000;
  */
 export async function backup(exchange: Exchange, options: ReadOptions): Promise<BackupDownload> {
   const lifetime = startDeadline(exchange.environment, Number.POSITIVE_INFINITY, options.signal);
-  const request = { kind: 'read', method: 'POST', path: '/api/v1/backup', options, cacheable: false, attemptMs: PREPARE_MS_MAX } as const;
+  const request = { kind: 'read', method: 'POST', path: '/api/v1/backup', options, attemptMs: PREPARE_MS_MAX } as const;
   try {
     const { answer, close, endpoint } = await exchange.download({ ...request, headers: { accept: 'application/octet-stream' } }, lifetime);
     const size = answer.headers.get('content-length');

@@ -40,7 +40,7 @@ export async function* consoleEvents(exchange: Exchange, options: EventsOptions)
       let error: ConfmanError;
       try {
         const opened = await exchange.stream(
-          { kind: 'read', method: 'GET', path, headers: { accept: 'text/event-stream' }, options: { session: false }, cacheable: false },
+          { kind: 'read', method: 'GET', path, headers: { accept: 'text/event-stream' }, options: { session: false } },
           lifetime,
         );
         ({ endpoint, close } = opened);

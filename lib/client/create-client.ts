@@ -123,7 +123,7 @@ export class ConfmanClient {
           method: 'GET',
           path: `/api/v1/configs${query({ prefix, search, in: where, values, limit, cursor })}`,
           options,
-          cacheable: false,
+          expects: 'items',
         }),
       options.cursor,
     );
@@ -139,7 +139,7 @@ export class ConfmanClient {
           method: 'GET',
           path: `/api/v1/audit${query({ ...auditFilter(options), subtree, limit, cursor })}`,
           options,
-          cacheable: false,
+          expects: 'items',
         }),
       );
       const items = answer.data.items.filter(({ namespace }) => isMeant(options, namespace));
@@ -170,7 +170,7 @@ export class ConfmanClient {
       method: 'GET',
       path: '/api/v1/openapi.json',
       options: { session: false, ...options },
-      cacheable: false,
+      expects: 'openapi',
     });
   }
 

@@ -98,14 +98,18 @@ export function isNotFound(error: unknown): error is ConfmanError {
   return isConfmanError(error) && error.status === 404 && error.problem !== null;
 }
 
-function readProblem(body: string): Problem | null {
-  let content: unknown;
+/** Returns null unless the text is a JSON object or array. */
+export function parseObject(text: string): Readonly<Record<string, unknown>> | null {
   try {
-    content = JSON.parse(body);
+    const content: unknown = JSON.parse(text);
+    return typeof content === 'object' ? (content as Record<string, unknown> | null) : null;
   } catch {
     return null;
   }
-  if (typeof content !== 'object' || content === null || !('code' in content) || !('title' in content) || !('type' in content)) return null;
+}
+
+function readProblem(body: string): Problem | null {
+  const content = parseObject(body) ?? {};
   const { code, title, type } = content;
   if (typeof code !== 'string' || typeof title !== 'string') return null;
   // Problems are recognised by their type and not by a list of codes, because a newer node may use codes that this client does not know.

@@ -23,7 +23,7 @@ import type { Deadline } from './deadline.ts';
 import type { Environment } from './environment.ts';
 import type { Fetch } from './fetch.ts';
 import type { Attempt, HttpParts, OpenStream, RawAnswer } from './http.ts';
-import type { ReadRequest, Request, WriteRequest } from './request.ts';
+import type { Expecting, ReadRequest, Request, WriteRequest } from './request.ts';
 import type { Answer, ClientOptions, CloseOptions, Notice, RetryPolicy, Timeouts } from './types.ts';
 
 const defaultTimeouts: Timeouts = { totalMs: 30_000, attemptMs: 10_000, beforeCacheMs: 3000, streamIdleMs: 16_000 };
@@ -87,31 +87,11 @@ export class Exchange {
   }
 
   /**
-   * Makes a call and returns its parsed answer; null for 304 and empty bodies.
+   * Makes a call and returns its parsed response; null for a 304.
    *
    * @throws ConfmanError when no attempt succeeds
    */
-  async call<T>(request: Request): Promise<Answer<T>> {
-    const { body, meta } = await this.raw({ ...request, isJson: true });
-    if (body === '') return { data: null as T, meta };
-    try {
-      // The types of the contract describe what a node sends; its own tests check them against the schemas.
-      return { data: JSON.parse(body) as T, meta };
-    } catch (cause) {
-      throw new ConfmanError('invalid-answer', 'the answer is not JSON', {
-        status: meta.status,
-        endpoint: meta.endpoint ?? undefined,
-        cause,
-      });
-    }
-  }
-
-  /**
-   * Makes a call and returns its answer as text.
-   *
-   * @throws ConfmanError when no attempt succeeds
-   */
-  async raw(request: Request): Promise<RawAnswer> {
+  async call<T>(request: Request & Expecting<NoInfer<NonNullable<T>>>): Promise<Answer<T>> {
     const { options } = request;
     // A wait that the caller asks for is added to the time of the call.
     const totalMs =
@@ -121,7 +101,9 @@ export class Exchange {
         : Math.max(this.timeouts.totalMs, options.maxWaitMs + this.timeouts.attemptMs));
     const deadline = startDeadline(this.environment, totalMs, options.signal);
     try {
-      return request.kind === 'read' ? await this.#read(request, deadline) : await this.#write(request, deadline);
+      const { data, meta } = await (request.kind === 'read' ? this.#read(request, deadline) : this.#write(request, deadline));
+      // The types of the contract describe what a node sends; its own tests check them against the schemas.
+      return { data: data as T, meta };
     } finally {
       deadline.close();
     }
@@ -168,8 +150,8 @@ export class Exchange {
         cache: 'no-store',
       } as const;
       const response = await this.#parts.fetch(`${endpoint}/health/ready`, init);
-      await response.text();
-      return response.status === 200;
+      // An agent that serves its saved values is ready too.
+      return /"status":\s*"(?:ready|degraded)"/.test(await response.text()) && response.status === 200;
     } catch {
       return false;
     } finally {
@@ -177,7 +159,7 @@ export class Exchange {
     }
   }
 
-  async #write(request: WriteRequest, deadline: Deadline): Promise<RawAnswer> {
+  async #write(request: WriteRequest & Expecting, deadline: Deadline): Promise<RawAnswer> {
     const { changes } = request;
     if (changes !== undefined) this.#writes++;
     const requestId = request.options.requestId ?? `${this.#options.source ?? 'sdk'}-${this.environment.uniqueId()}`;
@@ -185,10 +167,15 @@ export class Exchange {
     const mayChange = !deadline.signal.aborted && !/[?&]dryRun=true/.test(request.path);
     let unknown: ConfmanError | undefined;
     try {
-      answer = await this.#attemptsOf({ ...request, options: { ...request.options, requestId } }, deadline, this.#send, (error) => {
-        if (mayChange && mayHaveTakenEffect(error)) unknown = error;
-        return false;
-      });
+      answer = await this.#attemptsOf(
+        { ...request, options: { ...request.options, requestId } },
+        deadline,
+        this.#sender(request),
+        (error) => {
+          if (mayChange && mayHaveTakenEffect(error)) unknown = error;
+          return false;
+        },
+      );
     } catch (error) {
       throw error instanceof ConfmanError && unknown !== undefined ? withUnknownOutcome(error, unknown) : error;
     } finally {
@@ -202,8 +189,8 @@ export class Exchange {
     return answer;
   }
 
-  async #read(request: ReadRequest, deadline: Deadline): Promise<RawAnswer> {
-    const cache = request.cacheable && acceptsCached(request.options) ? this.#options.cache : undefined;
+  async #read(request: ReadRequest & Expecting, deadline: Deadline): Promise<Answer<unknown>> {
+    const cache = request.cacheable === true && acceptsCached(request.options) ? this.#options.cache : undefined;
     if (cache === undefined) return this.#attempts(request, deadline);
     const first = startDeadline(this.environment, Math.min(this.timeouts.beforeCacheMs, deadline.remainingMs()), deadline.signal);
     try {
@@ -215,15 +202,15 @@ export class Exchange {
       const meta = metaOfKept(kept, this.environment.now(), 1);
       this.notify({ type: 'from-cache', path: request.path, ageMs: meta.ageMs, code: error.code });
       if (kept.path === absencePath(request.path)) throw errorOfAnswer(404, kept.body, {});
-      return { body: kept.body, meta };
+      return { data: JSON.parse(kept.body), meta };
     } finally {
       first.close();
     }
   }
 
-  async #readAndKeep(request: ReadRequest, deadline: Deadline, cache: AnswerCache): Promise<RawAnswer> {
+  async #readAndKeep(request: ReadRequest & Expecting, deadline: Deadline, cache: AnswerCache): Promise<Answer<unknown>> {
     const writesBefore = this.#writes;
-    const { body, meta } = await this.#attempts(request, deadline).catch(async (error: unknown) => {
+    const { body, data, meta } = await this.#attempts(request, deadline).catch(async (error: unknown) => {
       if (!isAbsence(error)) throw error;
       if ((await cache.load(request.path)) !== null) await cache.drop(request.path, (path) => path === request.path);
       const absence = { path: absencePath(request.path), body: JSON.stringify(error.problem), token: error.token };
@@ -235,7 +222,7 @@ export class Exchange {
       const { version, token, etag } = meta;
       await cache.store({ path: request.path, body, version, token, etag, atMs: this.environment.now() });
     }
-    return { body, meta };
+    return { data, meta };
   }
 
   /**
@@ -260,10 +247,12 @@ export class Exchange {
     );
   }
 
-  readonly #send = async (attempt: Attempt): Promise<RawAnswer> => attemptOnce(this.#parts, attempt);
+  #sender({ expects }: Expecting): (attempt: Attempt) => Promise<RawAnswer> {
+    return async (attempt) => attemptOnce(this.#parts, attempt, expects);
+  }
 
-  async #attempts(request: ReadRequest, deadline: Deadline): Promise<RawAnswer> {
-    const answer = await this.#attemptsOf(request, deadline, this.#send);
+  async #attempts(request: ReadRequest & Expecting, deadline: Deadline): Promise<RawAnswer> {
+    const answer = await this.#attemptsOf(request, deadline, this.#sender(request));
     const behind = answer.meta.replicas.find(({ role, stale }) => stale && role === 'read-replica');
     if (behind !== undefined)
       this.notify({ type: 'stale-replica', message: `the read replica ${behind.node} is stale: what it returns may be out of date` });
@@ -346,7 +335,6 @@ export class Exchange {
       },
       body: request.body === undefined ? null : JSON.stringify(request.body),
       timeoutMs: (attemptMsOf(request) ?? this.timeouts.attemptMs) + (request.options.maxWaitMs ?? WAIT_MS_DEFAULT),
-      isJson: request.isJson,
       lasting: request.kind === 'write' && request.lasting === true,
       deadline,
       number,

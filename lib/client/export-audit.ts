@@ -14,7 +14,7 @@ export async function* exportAudit(exchange: Exchange, path: string, options: Re
   let close = (): void => undefined;
   try {
     const opened = await exchange.stream(
-      { kind: 'read', method: 'GET', path, headers: { accept: 'application/x-ndjson' }, options, cacheable: false },
+      { kind: 'read', method: 'GET', path, headers: { accept: 'application/x-ndjson' }, options },
       lifetime,
     );
     ({ close } = opened);

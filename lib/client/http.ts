@@ -1,6 +1,6 @@
 /** Makes one attempt over HTTP: sends the request, follows redirects, reads the answer, and adds its token to the session. */
 import { hidePasswords } from '../kernel/hide-passwords.ts';
-import { errorOfAnswer, ConfmanError, foreignResponse } from './errors.ts';
+import { errorOfAnswer, ConfmanError, foreignResponse, parseObject } from './errors.ts';
 import { retryAfter } from './backoff.ts';
 import { startDeadline } from './deadline.ts';
 import { metaOfAnswer } from './meta.ts';
@@ -9,7 +9,7 @@ import type { Environment } from './environment.ts';
 import type { ConfmanErrorDetails } from './errors.ts';
 import type { Fetch, FetchAnswer, FetchInit } from './fetch.ts';
 import type { Session } from './session.ts';
-import type { AnswerMeta, Notice } from './types.ts';
+import type { Answer, Notice } from './types.ts';
 
 const redirectsMax = 3;
 
@@ -22,16 +22,13 @@ export interface Attempt {
   readonly body: string | null;
   readonly timeoutMs: number;
   readonly lasting?: boolean | undefined;
-  /** Whether a node responds with JSON, if with anything. */
-  readonly isJson?: boolean | undefined;
   readonly deadline: Deadline;
   /** Number of the attempt, counted from 1. */
   readonly number: number;
 }
 
-export interface RawAnswer {
+export interface RawAnswer extends Answer<unknown> {
   readonly body: string;
-  readonly meta: AnswerMeta;
 }
 
 export interface HttpParts {
@@ -42,20 +39,20 @@ export interface HttpParts {
 }
 
 /**
- * Sends a request and returns its answer, which may be a 304.
+ * Sends a request and returns its JSON object; null for the 304 of a conditional request. A gateway may send a success of its own, so the
+ * response needs a token or the field `expects`.
  *
- * @throws ConfmanError for every other status that does not mean success
+ * @throws ConfmanError for every other response
  */
-export async function attemptOnce(parts: HttpParts, attempt: Attempt): Promise<RawAnswer> {
+export async function attemptOnce(parts: HttpParts, attempt: Attempt, expects: string): Promise<RawAnswer> {
   const limit = startDeadline(parts.environment, attempt.timeoutMs, attempt.deadline.signal);
   try {
     const answer = await fetchFollowing(parts, attempt, limit.signal, attempt.lasting === true ? { lasting: true } : {});
     const body = await answer.text();
     observe(parts, answer);
-    if (answer.status < 300 && (isPage(answer) || (attempt.isJson === true && isForeign(answer, body, attempt.path))))
-      throw foreignResponse(answer.status, detailsOf(parts, answer, attempt));
-    if ((answer.status >= 200 && answer.status < 300) || answer.status === 304)
-      return { body, meta: metaOfAnswer(answer, attempt.endpoint, attempt.number) };
+    const data = answer.status < 300 ? parseObject(body) : null;
+    if (data === null ? answer.status === 304 && 'if-none-match' in attempt.headers : hasToken(answer) || Object.hasOwn(data, expects))
+      return { body, data, meta: metaOfAnswer(answer, attempt.endpoint, attempt.number) };
     throw errorOfAnswer(answer.status, body, detailsOf(parts, answer, attempt));
   } catch (error) {
     throw toConfmanError(error, attempt, limit);
@@ -71,7 +68,8 @@ export interface OpenStream {
 }
 
 /**
- * Opens a stream. Until the headers arrive, the time limit of an attempt applies. After that, only the deadline's signal ends the stream.
+ * Opens a stream. Until the headers arrive, the time limit of an attempt applies. After that, only the deadline's signal ends the stream. The
+ * response needs a token, or the media type that the request accepts.
  *
  * @throws ConfmanError if the stream is refused
  */
@@ -93,7 +91,7 @@ export async function openStream(parts: HttpParts, attempt: Attempt): Promise<Op
     const answer = await fetchFollowing(parts, attempt, lifetime.signal, { lasting: true });
     observe(parts, answer);
     if (answer.status !== 200) throw errorOfAnswer(answer.status, await answer.text(), detailsOf(parts, answer, attempt));
-    if (isPage(answer)) {
+    if (!hasToken(answer) && answer.headers.get('content-type')?.split(';')[0] !== attempt.headers['accept']) {
       await answer.body?.getReader().cancel();
       throw foreignResponse(answer.status, detailsOf(parts, answer, attempt));
     }
@@ -107,20 +105,9 @@ export async function openStream(parts: HttpParts, attempt: Attempt): Promise<Op
   }
 }
 
-/**
- * Some gateways respond to a host that they do not know with an empty body, or with an object of their own. Only a 200 always has a body.
- * Entries and policies are recognised by the token, or by their fields if a proxy drops that header.
- */
-function isForeign({ status, headers }: FetchAnswer, body: string, path: string): boolean {
-  if (body === '') return status === 200;
-  const isUnproven =
-    /\/(?:namespaces\/[^/]+\/(?:config|batch|inherited|policy)|v1\/policy)/.test(path) && headers.get('x-confman-token') === null;
-  return !(isUnproven ? /"(?:items|namespace|key|value|revisions?|inForce|weaker)"/ : /^\s*[[{]/).test(body);
-}
-
-/** The API sends no HTML. */
-function isPage({ headers }: FetchAnswer): boolean {
-  return headers.get('content-type')?.startsWith('text/html') === true;
+/** Only nodes and agents send a token, but not with every response, and a proxy may drop it. */
+function hasToken({ headers }: FetchAnswer): boolean {
+  return headers.get('x-confman-token') !== null;
 }
 
 async function fetchFollowing(

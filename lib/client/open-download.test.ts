@@ -8,7 +8,8 @@ test('a backup leaves a frozen node, and waits for a busy one', async () => {
   const fetch: Fetch = (url, { signal }) =>
     new Promise((resolve, reject) => {
       signal?.addEventListener('abort', () => reject(new Error('aborted')));
-      if (url === 'http://busy.test/api/v1/backup') finish = () => resolve(new Response('file'));
+      if (url === 'http://busy.test/api/v1/backup')
+        finish = () => resolve(new Response('file', { headers: { 'content-type': 'application/octet-stream' } }));
       if (url !== 'http://busy.test/health') return;
       resolve(new Response(null, { status: 404 }));
       checks += 1;

@@ -22,7 +22,7 @@ export async function openDownload(
     while (!frozen.signal.aborted) {
       await pause(environment, probeMs / 2, opened.signal);
       // Only silence counts: a proxy may refuse this path, and a broken connection ends the download by itself.
-      await attemptOnce(parts, probe).catch((error: unknown) => isConfmanError(error, 'deadline') && frozen.abort());
+      await attemptOnce(parts, probe, 'status').catch((error: unknown) => isConfmanError(error, 'deadline') && frozen.abort());
     }
   };
   // The pause rejects once the file is open.

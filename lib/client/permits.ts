@@ -330,10 +330,10 @@ export class Permits {
         body,
         options: { signal, retry: false, ...limits },
         lasting,
+        expects: 'state',
         repeatable: 'always',
       });
-      // A gateway may respond with an object of its own.
-      return 'state' in data ? data.state : null;
+      return data.state;
     } catch (error) {
       // Nodes up to 0.2.0 do not have the route, and those up to 0.4.0 take no availability.
       const isUnknown = isUnknownField(error) && AVAILABILITIES.some((one) => one === body.status);

@@ -13,11 +13,9 @@ export interface ReadRequest {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly body?: unknown;
-  /** As `Attempt.isJson`. */
-  readonly isJson?: boolean | undefined;
   readonly options: ReadOptions;
   /** Whether a kept answer may be returned while the cluster is down. */
-  readonly cacheable: boolean;
+  readonly cacheable?: boolean | undefined;
   /**
    * Time limit of one attempt until its headers arrive, not counting the time that a node waits for a version. The default comes from the
    * client's retry policy.
@@ -31,8 +29,6 @@ export interface WriteRequest {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly body?: unknown;
-  /** As `Attempt.isJson`. */
-  readonly isJson?: boolean | undefined;
   /** Options of the write; `ifMatch` and `ifNoneMatch` only where the route accepts them. */
   readonly options: ConditionalWriteOptions;
   /**
@@ -53,6 +49,11 @@ export interface WriteScope {
 }
 
 export type Request = ReadRequest | WriteRequest;
+
+/** Names a field that every response of the type `T` has, in every release. See `attemptOnce`. */
+export interface Expecting<T = Record<string, unknown>> {
+  readonly expects: { [K in keyof T & string]: Pick<T, K> extends Required<Pick<T, K>> ? K : never }[keyof T & string];
+}
 
 /** Returns the query string of the parameters that have a value, with its `?`; empty if none has. */
 export function query(parameters: Readonly<Record<string, string | number | boolean | undefined>>): string {

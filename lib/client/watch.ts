@@ -151,7 +151,7 @@ async function* watchOnce(
   const read = { session: false, consistency, restricted: options.restricted, minVersion, maxWaitMs };
   const { answer, close, endpoint } = await askingFor(options, async (subtree) => {
     const path = `/api/v1/watch${query({ namespace, subtree, prefix, values, since, via })}`;
-    return exchange.stream({ kind: 'read', method: 'GET', path, headers, options: read, cacheable: false }, lifetime);
+    return exchange.stream({ kind: 'read', method: 'GET', path, headers, options: read }, lifetime);
   });
   // This token is the start of the watch. Without it, changes would be lost if the connection broke before the first event.
   const start = answer.headers.get('x-confman-token');

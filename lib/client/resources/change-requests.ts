@@ -59,7 +59,7 @@ export class ChangeRequests {
           method: 'GET',
           path: path + query({ prefix, state, waitingFor, limit, cursor }),
           options,
-          cacheable: false,
+          expects: 'items',
         }),
       options.cursor,
     );
@@ -70,7 +70,13 @@ export class ChangeRequests {
     request: RequestName,
     { iteration, ...options }: ReadOptions & { readonly iteration?: number | undefined } = {},
   ): Promise<Answer<ChangeRequest>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: pathOf(request) + query({ iteration }), options, cacheable: false });
+    return this.#exchange.call({
+      kind: 'read',
+      method: 'GET',
+      path: pathOf(request) + query({ iteration }),
+      options,
+      expects: 'iteration',
+    });
   }
 
   async create(namespace: string, body: NewChangeRequest, options: WriteOptions = {}): Promise<Answer<RequestReceipt>> {
@@ -93,13 +99,13 @@ export class ChangeRequests {
 
   /** Returns the plan in force, how many readers would take part in a rollout, and the namespace's latest one. */
   async previewRollout(namespace: string, options: ReadOptions = {}): Promise<Answer<RolloutPreview>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: `${namespacePath(namespace)}/rollout`, options, cacheable: false });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: `${namespacePath(namespace)}/rollout`, options, expects: 'instances' });
   }
 
   /** Returns the latest rollout of a request, with a page of its instances. `publish` with `rollout` starts one. */
   async rollout(request: RequestName, { limit, cursor, ...options }: ReadOptions & PageOptions = {}): Promise<Answer<Rollout>> {
     const path = `${pathOf(request)}/rollout${query({ limit, cursor })}`;
-    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, cacheable: false });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, expects: 'instances' });
   }
 
   /** Pauses, resumes, advances or rolls back. */
@@ -155,6 +161,6 @@ export class ChangeRequests {
   }
 
   async #post(path: string, body: unknown, options: WriteOptions, changes?: WriteRequest['changes']): Promise<Answer<RequestReceipt>> {
-    return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, repeatable: 'key', changes });
+    return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, expects: 'iteration', repeatable: 'key', changes });
   }
 }

@@ -41,17 +41,25 @@ export class Cluster {
 
   /** Returns the status of the whole cluster as the answering node sees it. */
   async status(options: ReadOptions = {}): Promise<Answer<ClusterStatus>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/cluster', options, cacheable: false });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/cluster', options, expects: 'nodes' });
   }
 
   /** Returns the keys of each node, and the progress of rewrites, purges and scrubs. */
   async encryption(options: ReadOptions = {}): Promise<Answer<EncryptionStatus>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/cluster/encryption', options, cacheable: false });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/cluster/encryption', options, expects: 'nodes' });
   }
 
   /** Enables encryption, or rotates the key. Every member needs the key in its key file. */
   async activateKey(body: ActivateKeyRequest, options: WriteOptions = {}): Promise<Answer<KeyActivated>> {
-    return this.#exchange.call({ kind: 'write', method: 'PUT', path: '/api/v1/cluster/encryption', body, options, repeatable: 'key' });
+    return this.#exchange.call({
+      kind: 'write',
+      method: 'PUT',
+      path: '/api/v1/cluster/encryption',
+      body,
+      options,
+      expects: 'keyId',
+      repeatable: 'key',
+    });
   }
 
   /** Erases a text from all messages, change requests, descriptions and audit events. This cannot be undone. */
@@ -66,7 +74,7 @@ export class Cluster {
 
   async #redact(flag: string, body: RedactionRequest, given: WriteOptions): Promise<Answer<Redaction>> {
     const [path, options] = [`/api/v1/redactions?${flag}=true`, { ...given, maxWaitMs: given.maxWaitMs ?? REDACTION_WAIT_MS }];
-    return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, repeatable: 'always' });
+    return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, expects: 'dryRun', repeatable: 'always' });
   }
 
   /**
@@ -76,7 +84,7 @@ export class Cluster {
   async journal(group: string, options: ReadOptions & { readonly index?: number | undefined } = {}): Promise<Answer<ReplicaJournal>> {
     const { index, ...rest } = options;
     const path = `/api/v1/cluster/groups/${encodeURIComponent(group)}/journal${query({ index })}`;
-    return this.#exchange.call({ kind: 'read', method: 'GET', path, options: { session: false, ...rest }, cacheable: false });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path, options: { session: false, ...rest }, expects: 'group' });
   }
 
   /** Transfers the leadership of a group to a voter. */
@@ -87,19 +95,28 @@ export class Cluster {
       path: `/api/v1/cluster/groups/${encodeURIComponent(group)}/leader`,
       body: { node },
       options,
+      expects: 'group',
       repeatable: 'always',
     });
   }
 
   /** Adds a node as a learner, which becomes a voter when it has caught up. The node itself is started with `--join`. */
   async addMember(body: AddMemberRequest, options: CallOptions = {}): Promise<Answer<AddMemberAnswer>> {
-    return this.#exchange.call({ kind: 'write', method: 'POST', path: '/api/v1/cluster/members', body, options, repeatable: 'always' });
+    return this.#exchange.call({
+      kind: 'write',
+      method: 'POST',
+      path: '/api/v1/cluster/members',
+      body,
+      options,
+      expects: 'incarnation',
+      repeatable: 'always',
+    });
   }
 
   /** Demotes a member to a read replica, or lets a read replica become a voter as soon as it has caught up. */
   async setMemberRole(id: string, role: MemberRole['role'], options: CallOptions = {}): Promise<Answer<MemberRole>> {
     const path = `/api/v1/cluster/members/${encodeURIComponent(id)}/role`;
-    return this.#exchange.call({ kind: 'write', method: 'PUT', path, body: { role }, options, repeatable: 'always' });
+    return this.#exchange.call({ kind: 'write', method: 'PUT', path, body: { role }, options, expects: 'role', repeatable: 'always' });
   }
 
   /** Removes a member permanently. Its process stops by itself. */
@@ -109,6 +126,7 @@ export class Cluster {
       method: 'DELETE',
       path: `/api/v1/cluster/members/${encodeURIComponent(id)}`,
       options,
+      expects: 'incarnation',
       repeatable: 'never',
     });
   }
@@ -126,19 +144,27 @@ export class Keys {
     const { limit } = options;
     return new Listing(
       (cursor) =>
-        this.#exchange.call({ kind: 'read', method: 'GET', path: `/api/v1/keys${query({ limit, cursor })}`, options, cacheable: false }),
+        this.#exchange.call({ kind: 'read', method: 'GET', path: `/api/v1/keys${query({ limit, cursor })}`, options, expects: 'items' }),
       options.cursor,
     );
   }
 
   /** Creates a key. Only this answer contains the secret. It is null if the answer repeats an earlier one. */
   async create(body: CreateKeyRequest, options: WriteOptions = {}): Promise<Answer<CreateKeyAnswer>> {
-    return this.#exchange.call({ kind: 'write', method: 'POST', path: '/api/v1/keys', body, options, repeatable: 'key' });
+    return this.#exchange.call({ kind: 'write', method: 'POST', path: '/api/v1/keys', body, options, expects: 'role', repeatable: 'key' });
   }
 
   /** Creates an administrator's key without signing in. `proof` shows that the caller knows the cluster secret. */
   async recover(body: RecoverKeyRequest, options: WriteOptions = {}): Promise<Answer<RecoverKeyAnswer>> {
-    return this.#exchange.call({ kind: 'write', method: 'POST', path: '/api/v1/keys/recover', body, options, repeatable: 'key' });
+    return this.#exchange.call({
+      kind: 'write',
+      method: 'POST',
+      path: '/api/v1/keys/recover',
+      body,
+      options,
+      expects: 'role',
+      repeatable: 'key',
+    });
   }
 
   async revoke(id: string, options: WriteOptions = {}): Promise<Answer<RevokeKeyAnswer>> {
@@ -147,6 +173,7 @@ export class Keys {
       method: 'DELETE',
       path: `/api/v1/keys/${encodeURIComponent(id)}`,
       options,
+      expects: 'version',
       repeatable: 'key',
     });
   }
@@ -161,7 +188,7 @@ export class SignIn {
   }
 
   async whoAmI(options: ReadOptions = {}): Promise<Answer<SignedIn>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/session', options, cacheable: false });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/session', options, expects: 'role' });
   }
 
   /** Signs in and sets the session cookie. This is never repeated, because the number of failed attempts is limited. */
@@ -172,12 +199,20 @@ export class SignIn {
       path: '/api/v1/session',
       body: { key },
       options,
+      expects: 'role',
       repeatable: 'never',
     });
   }
 
   async signOut(options: CallOptions = {}): Promise<Answer<SignOutAnswer>> {
-    return this.#exchange.call({ kind: 'write', method: 'DELETE', path: '/api/v1/session', options, repeatable: 'always' });
+    return this.#exchange.call({
+      kind: 'write',
+      method: 'DELETE',
+      path: '/api/v1/session',
+      options,
+      expects: 'signedOut',
+      repeatable: 'always',
+    });
   }
 }
 
@@ -198,11 +233,19 @@ export class Lab {
       method: 'GET',
       path: '/api/v1/lab',
       options: { session: false, ...options },
-      cacheable: false,
+      expects: 'holdApply',
     });
   }
 
   async set(change: LabRequest, options: CallOptions = {}): Promise<Answer<LabState>> {
-    return this.#exchange.call({ kind: 'write', method: 'POST', path: '/api/v1/lab', body: change, options, repeatable: 'always' });
+    return this.#exchange.call({
+      kind: 'write',
+      method: 'POST',
+      path: '/api/v1/lab',
+      body: change,
+      options,
+      expects: 'holdApply',
+      repeatable: 'always',
+    });
   }
 }

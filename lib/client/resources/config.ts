@@ -51,6 +51,7 @@ export class Config {
           method: 'GET',
           path: `${namespacePath(namespace)}/config${query({ prefix, values, at, limit, cursor })}`,
           options,
+          expects: 'items',
           cacheable: options.restricted === undefined,
         }),
       options.cursor,
@@ -63,6 +64,7 @@ export class Config {
       method: 'GET',
       path: entryPath(namespace, key),
       options,
+      expects: 'revision',
       cacheable: options.restricted === undefined,
     });
   }
@@ -70,7 +72,7 @@ export class Config {
   /** Returns the entry, or null in `data` if it is still at `version` (conditional GET). */
   async getIfChanged(namespace: string, key: string, version: string, options: ReadOptions = {}): Promise<Answer<FullEntry | null>> {
     const headers = { 'if-none-match': `"${version}"` };
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: entryPath(namespace, key), headers, options, cacheable: false });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: entryPath(namespace, key), headers, options, expects: 'revision' });
   }
 
   /**
@@ -82,7 +84,7 @@ export class Config {
       method: 'GET',
       path: `${entryPath(namespace, key)}${query({ revision })}`,
       options,
-      cacheable: false,
+      expects: 'revision',
     });
   }
 
@@ -105,6 +107,7 @@ export class Config {
       path: entryPath(namespace, key),
       body,
       options,
+      expects: 'revision',
       repeatable: 'key',
       changes: { namespace, keys: [key] },
     });
@@ -123,6 +126,7 @@ export class Config {
       path: `${entryPath(namespace, key)}?dryRun=true`,
       body,
       options,
+      expects: 'dryRun',
       repeatable: 'always',
     });
   }
@@ -133,6 +137,7 @@ export class Config {
       method: 'DELETE',
       path: entryPath(namespace, key),
       options,
+      expects: 'revision',
       repeatable: 'key',
       changes: { namespace, keys: [key] },
     });
@@ -148,7 +153,7 @@ export class Config {
           method: 'GET',
           path: `${entryPath(namespace, key)}/history${query({ limit, cursor })}`,
           options,
-          cacheable: false,
+          expects: 'items',
         }),
       options.cursor,
     );
@@ -167,7 +172,7 @@ export class Config {
           method: 'GET',
           path: `${namespacePath(namespace)}/deleted${query({ prefix, limit, cursor })}`,
           options,
-          cacheable: false,
+          expects: 'items',
         }),
       options.cursor,
     );
@@ -181,6 +186,7 @@ export class Config {
       path: `${entryPath(namespace, key)}/restore`,
       body,
       options,
+      expects: 'revision',
       repeatable: 'key',
       changes: { namespace, keys: [key] },
     });
@@ -200,6 +206,7 @@ export class Config {
       path,
       body,
       options,
+      expects: 'revisions',
       repeatable: 'key',
       changes: { namespace, keys: [key] },
     });
@@ -208,7 +215,7 @@ export class Config {
   /** Returns what `purge` would erase. */
   async dryRunPurge(namespace: string, key: string, body: PurgeRequest, options: ConfirmedWriteOptions = {}): Promise<Answer<PurgeDryRun>> {
     const path = `${entryPath(namespace, key)}/purge?dryRun=true`;
-    return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, repeatable: 'always' });
+    return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, expects: 'dryRun', repeatable: 'always' });
   }
 
   /** Throws what `batch` would throw, but changes nothing. */
@@ -218,7 +225,7 @@ export class Config {
     { confirm, ...options }: ConfirmedWriteOptions = {},
   ): Promise<Answer<BatchDryRun>> {
     const path = `${namespacePath(namespace)}/batch${query({ confirm, dryRun: true })}`;
-    return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, repeatable: 'always' });
+    return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, expects: 'dryRun', repeatable: 'always' });
   }
 
   /** Applies all operations or none: at most 128 operations and 4 MiB. */
@@ -229,6 +236,7 @@ export class Config {
       path: `${namespacePath(namespace)}/batch${query({ confirm })}`,
       body,
       options,
+      expects: 'changes',
       repeatable: 'key',
       changes: { namespace, keys: body.operations.map(({ key }) => key) },
     });

@@ -36,6 +36,7 @@ export class Namespaces {
           method: 'GET',
           path: `/api/v1/namespaces${query({ prefix, limit, cursor })}`,
           options,
+          expects: 'items',
           cacheable: true,
         }),
       options.cursor,
@@ -43,7 +44,14 @@ export class Namespaces {
   }
 
   async get(namespace: string, options: ReadOptions = {}): Promise<Answer<Namespace>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: namespacePath(namespace), options, cacheable: true });
+    return this.#exchange.call({
+      kind: 'read',
+      method: 'GET',
+      path: namespacePath(namespace),
+      options,
+      expects: 'entries',
+      cacheable: true,
+    });
   }
 
   /** Compares up to six namespaces key by key, and returns one page of rows. */
@@ -51,7 +59,7 @@ export class Namespaces {
     const { only, search, offset, previews, inherited, limit, cursor } = options;
     const fields = new URLSearchParams(query({ only, search, offset, previews, inherited, limit, cursor }));
     for (const namespace of namespaces) fields.append('namespace', namespace);
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: `/api/v1/compare?${fields.toString()}`, options, cacheable: false });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: `/api/v1/compare?${fields.toString()}`, options, expects: 'items' });
   }
 
   /** Creates a namespace, or changes the given properties of an existing one. */
@@ -62,6 +70,7 @@ export class Namespaces {
       path: namespacePath(namespace),
       body,
       options,
+      expects: 'entries',
       repeatable: 'key',
       changes: { namespace, keys: [] },
     });
@@ -74,6 +83,7 @@ export class Namespaces {
       method: 'DELETE',
       path: `${namespacePath(namespace)}${query({ confirm })}`,
       options,
+      expects: 'entriesDeleted',
       repeatable: 'key',
       changes: { namespace },
     });

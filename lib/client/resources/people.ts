@@ -33,17 +33,17 @@ export class AccessRules {
   }
 
   async list(options: ReadOptions = {}): Promise<Answer<AccessRuleList>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/access-rules', options, cacheable: false });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/access-rules', options, expects: 'items' });
   }
 
   async get(name: string, options: ReadOptions = {}): Promise<Answer<AccessRuleDocument>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: rulePath(name), options, cacheable: false });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: rulePath(name), options, expects: 'revision' });
   }
 
   /** Returns a page of the revisions of a rule, newest first. */
   async history(name: string, options: ReadOptions & PageOptions = {}): Promise<Answer<AccessRuleHistory>> {
     const path = `${rulePath(name)}/history${query({ limit: options.limit, cursor: options.cursor })}`;
-    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, cacheable: false });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, expects: 'items' });
   }
 
   async put(name: string, body: PutAccessRuleRequest, options: RuleOptions = {}): Promise<Answer<AccessRuleChange>> {
@@ -53,7 +53,7 @@ export class AccessRules {
   /** Validates a change and says how it would widen access, without saving it. */
   async preview(name: string, body: PutAccessRuleRequest, { confirm, ...options }: RuleOptions = {}): Promise<Answer<AccessRuleChange>> {
     const path = `${rulePath(name)}${query({ dryRun: 'true', confirm: confirm === true ? 'true' : undefined })}`;
-    return this.#exchange.call({ kind: 'write', method: 'PUT', path, body, options, repeatable: 'always' });
+    return this.#exchange.call({ kind: 'write', method: 'PUT', path, body, options, expects: 'revision', repeatable: 'always' });
   }
 
   async delete(name: string, options: RuleOptions = {}): Promise<Answer<AccessRuleChange>> {
@@ -62,7 +62,15 @@ export class AccessRules {
 
   /** Returns the rules that match some claims or a person, and the resulting rights. */
   async try(body: TryAccessRequest, options: WriteOptions = {}): Promise<Answer<TryAccessAnswer>> {
-    return this.#exchange.call({ kind: 'write', method: 'POST', path: '/api/v1/access-rules/try', body, options, repeatable: 'always' });
+    return this.#exchange.call({
+      kind: 'write',
+      method: 'POST',
+      path: '/api/v1/access-rules/try',
+      body,
+      options,
+      expects: 'rules',
+      repeatable: 'always',
+    });
   }
 
   async #change(
@@ -72,7 +80,7 @@ export class AccessRules {
     { confirm, ...options }: RuleOptions,
   ): Promise<Answer<AccessRuleChange>> {
     const path = `${rulePath(name)}${query({ confirm: confirm === true ? 'true' : undefined })}`;
-    return this.#exchange.call({ kind: 'write', method, path, body, options, repeatable: 'key' });
+    return this.#exchange.call({ kind: 'write', method, path, body, options, expects: 'revision', repeatable: 'key' });
   }
 }
 
@@ -92,7 +100,7 @@ export class People {
     const { limit } = options;
     return new Listing(
       (cursor) =>
-        this.#exchange.call({ kind: 'read', method: 'GET', path: `/api/v1/people${query({ limit, cursor })}`, options, cacheable: false }),
+        this.#exchange.call({ kind: 'read', method: 'GET', path: `/api/v1/people${query({ limit, cursor })}`, options, expects: 'items' }),
       options.cursor,
     );
   }
@@ -104,13 +112,14 @@ export class People {
       method: 'DELETE',
       path: `/api/v1/people/${encodeURIComponent(id)}`,
       options,
+      expects: 'remainingRules',
       repeatable: 'key',
     });
   }
 
   async endSessions(id: string, options: WriteOptions = {}): Promise<Answer<EndSessionsAnswer>> {
     const path = `/api/v1/people/${encodeURIComponent(id)}/sessions`;
-    return this.#exchange.call({ kind: 'write', method: 'DELETE', path, options, repeatable: 'key' });
+    return this.#exchange.call({ kind: 'write', method: 'DELETE', path, options, expects: 'version', repeatable: 'key' });
   }
 }
 
@@ -123,16 +132,24 @@ export class OwnKeys {
   }
 
   async list(options: ReadOptions = {}): Promise<Answer<ApiKeyList>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/session/keys', options, cacheable: false });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/session/keys', options, expects: 'items' });
   }
 
   /** Creates a key. Only this answer contains the secret. It is null if the answer repeats an earlier one. */
   async create(body: CreateOwnKeyRequest, options: WriteOptions = {}): Promise<Answer<CreateKeyAnswer>> {
-    return this.#exchange.call({ kind: 'write', method: 'POST', path: '/api/v1/session/keys', body, options, repeatable: 'key' });
+    return this.#exchange.call({
+      kind: 'write',
+      method: 'POST',
+      path: '/api/v1/session/keys',
+      body,
+      options,
+      expects: 'role',
+      repeatable: 'key',
+    });
   }
 
   async revoke(id: string, options: WriteOptions = {}): Promise<Answer<RevokeKeyAnswer>> {
     const path = `/api/v1/session/keys/${encodeURIComponent(id)}`;
-    return this.#exchange.call({ kind: 'write', method: 'DELETE', path, options, repeatable: 'key' });
+    return this.#exchange.call({ kind: 'write', method: 'DELETE', path, options, expects: 'version', repeatable: 'key' });
   }
 }

@@ -38,27 +38,27 @@ export class Policies {
 
   /** Lists the policies that concern any namespace the caller may read. */
   async list(options: ReadOptions = {}): Promise<Answer<PolicyList>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/policies', options, cacheable: true });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/policies', options, expects: 'items', cacheable: true });
   }
 
   /** Lists the stored entries of a namespace that do not match their schemas. */
   mismatches(namespace: string, options: ReadOptions = {}): Listing<SchemaCheck['items'][number], SchemaCheck> {
     const path = `${namespacePath(namespace)}/schema-mismatches`;
     return new Listing(
-      (cursor) => this.#exchange.call({ kind: 'read', method: 'GET', path: path + query({ cursor }), options, cacheable: false }),
+      (cursor) => this.#exchange.call({ kind: 'read', method: 'GET', path: path + query({ cursor }), options, expects: 'items' }),
       undefined,
     );
   }
 
   /** Returns the policy of a path, and the settings in force there. */
   async get(path: string, options: ReadOptions = {}): Promise<Answer<PolicyAnswer>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: policyPath(path), options, cacheable: true });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: policyPath(path), options, expects: 'inForce', cacheable: true });
   }
 
   /** Returns a page of the revisions of a policy, newest first. The empty path stands for the cluster. */
   async history(path: string, options: ReadOptions & PageOptions = {}): Promise<Answer<PolicyHistory>> {
     const url = `${path === '' ? '/api/v1' : namespacePath(path)}/policy/history${query({ limit: options.limit, cursor: options.cursor })}`;
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: url, options, cacheable: false });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: url, options, expects: 'items' });
   }
 
   /** Replaces the policy of a path. `ifMatch` takes the revision that the policy must have. */
@@ -73,6 +73,7 @@ export class Policies {
       path: policyPath(path) + query({ dryRun, confirm, emergency, unlink }),
       body,
       options,
+      expects: 'revision',
       repeatable: 'always',
     });
   }
@@ -84,6 +85,7 @@ export class Policies {
       method: 'DELETE',
       path: policyPath(path) + query({ dryRun, confirm, emergency, unlink }),
       options,
+      expects: 'revision',
       repeatable: 'always',
     });
   }

@@ -22,7 +22,7 @@ export class Readers {
       method: 'GET',
       path: `/api/v1/readers${query({ namespace, key })}`,
       options: rest,
-      cacheable: false,
+      expects: 'readers',
     });
   }
 
@@ -33,6 +33,14 @@ export class Readers {
     { keys, pinned, fallback, ...options }: CallOptions & ReaderUsage = {},
   ): Promise<Answer<ReportReaderAnswer>> {
     const body = { namespace, version, keys, pinned, fallback };
-    return this.#exchange.call({ kind: 'write', method: 'POST', path: '/api/v1/readers', body, options, repeatable: 'always' });
+    return this.#exchange.call({
+      kind: 'write',
+      method: 'POST',
+      path: '/api/v1/readers',
+      body,
+      options,
+      expects: 'name',
+      repeatable: 'always',
+    });
   }
 }

@@ -14,7 +14,13 @@ export class Restarts {
 
   /** Returns the holds, and the instances that wait, are held back or run on last known good values. By default of all namespaces. */
   async status({ namespace, ...options }: ReadOptions & { readonly namespace?: string | undefined } = {}): Promise<Answer<RestartStatus>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: `/api/v1/restarts${query({ namespace })}`, options, cacheable: false });
+    return this.#exchange.call({
+      kind: 'read',
+      method: 'GET',
+      path: `/api/v1/restarts${query({ namespace })}`,
+      options,
+      expects: 'instances',
+    });
   }
 
   /** Ends the holds of a namespace. One instance of each service then tries the values again. */
@@ -23,6 +29,6 @@ export class Restarts {
     { service, ...options }: WriteOptions & { readonly service?: string | undefined } = {},
   ): Promise<Answer<Released>> {
     const path = `${namespacePath(namespace)}/restarts/release`;
-    return this.#exchange.call({ kind: 'write', method: 'POST', path, body: { service }, options, repeatable: 'key' });
+    return this.#exchange.call({ kind: 'write', method: 'POST', path, body: { service }, options, expects: 'released', repeatable: 'key' });
   }
 }

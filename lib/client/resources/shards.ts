@@ -28,13 +28,13 @@ export class Shards {
 
   /** Returns the groups, prefix routes, partitions, and moves, finished ones included. */
   async registry(options: ReadOptions = {}): Promise<Answer<Registry>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/cluster/registry', options, cacheable: false });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/cluster/registry', options, expects: 'epoch' });
   }
 
   /** Returns the group that stores a namespace, and the reason. */
   async placement(namespace: string, options: ReadOptions = {}): Promise<Answer<ShardPlacement>> {
     const path = `/api/v1/cluster/placement${query({ namespace })}`;
-    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, cacheable: false });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, expects: 'epoch' });
   }
 
   async createGroup(body: CreateGroupRequest, options: ShardOptions = {}): Promise<Answer<ShardOutcome>> {
@@ -81,6 +81,7 @@ export class Shards {
       path: `/api/v1/cluster${path}${query({ dryRun: dryRun ? 'true' : undefined })}`,
       body,
       options,
+      expects: 'epoch',
       repeatable: 'key',
     });
     return { data: 'dryRun' in data ? { plan: true, ...data } : { plan: false, ...data }, meta };

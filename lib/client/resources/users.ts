@@ -26,28 +26,28 @@ export class Users {
   }
 
   async list(options: ReadOptions = {}): Promise<Answer<LocalUserList>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: USERS, options, cacheable: false });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: USERS, options, expects: 'items' });
   }
 
   async invite(body: InviteUserRequest, options: WriteOptions = {}): Promise<Answer<Invitation>> {
-    return this.#exchange.call({ kind: 'write', method: 'POST', path: USERS, body, options, repeatable: 'key' });
+    return this.#exchange.call({ kind: 'write', method: 'POST', path: USERS, body, options, expects: 'username', repeatable: 'key' });
   }
 
   /** Replaces the password by a new invitation, ends the user's sessions and revokes their tokens. */
   async reset(username: string, body: ResetUserRequest = {}, options: WriteOptions = {}): Promise<Answer<Invitation>> {
     const path = `${USERS}/${encodeURIComponent(username)}/reset`;
-    return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, repeatable: 'key' });
+    return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, expects: 'username', repeatable: 'key' });
   }
 
   /** Changes the display name or the groups, and keeps what is omitted. */
   async update(username: string, body: ResetUserRequest, options: WriteOptions = {}): Promise<Answer<ChangedUser>> {
     const path = `${USERS}/${encodeURIComponent(username)}`;
-    return this.#exchange.call({ kind: 'write', method: 'PUT', path, body, options, repeatable: 'key' });
+    return this.#exchange.call({ kind: 'write', method: 'PUT', path, body, options, expects: 'username', repeatable: 'key' });
   }
 
   async revokeInvitation(username: string, options: WriteOptions = {}): Promise<Answer<ChangedUser>> {
     const path = `${USERS}/${encodeURIComponent(username)}/invitation`;
-    return this.#exchange.call({ kind: 'write', method: 'DELETE', path, options, repeatable: 'key' });
+    return this.#exchange.call({ kind: 'write', method: 'DELETE', path, options, expects: 'username', repeatable: 'key' });
   }
 
   /** @param user a username, or the id of an SSO user */
@@ -57,13 +57,21 @@ export class Users {
       method: 'GET',
       path: `${USERS}/${encodeURIComponent(user)}/leftovers`,
       options,
-      cacheable: false,
+      expects: 'items',
     });
   }
 
   /** Changes the caller's password. All their sessions end, and the response begins a new one. */
   async changePassword(body: ChangePasswordRequest, options: WriteOptions = {}): Promise<Answer<Session>> {
-    return this.#exchange.call({ kind: 'write', method: 'PUT', path: '/api/v1/session/password', body, options, repeatable: 'never' });
+    return this.#exchange.call({
+      kind: 'write',
+      method: 'PUT',
+      path: '/api/v1/session/password',
+      body,
+      options,
+      expects: 'role',
+      repeatable: 'never',
+    });
   }
 
   async remove(username: string, options: WriteOptions = {}): Promise<Answer<RemovedUser>> {
@@ -72,16 +80,33 @@ export class Users {
       method: 'DELETE',
       path: `${USERS}/${encodeURIComponent(username)}`,
       options,
+      expects: 'remainingRules',
       repeatable: 'key',
     });
   }
 
   async checkInvitation(body: InvitationCheck, options: WriteOptions = {}): Promise<Answer<InvitationValidity>> {
-    return this.#exchange.call({ kind: 'write', method: 'POST', path: '/api/v1/session/invitation', body, options, repeatable: 'never' });
+    return this.#exchange.call({
+      kind: 'write',
+      method: 'POST',
+      path: '/api/v1/session/invitation',
+      body,
+      options,
+      expects: 'valid',
+      repeatable: 'never',
+    });
   }
 
   /** Begins a browser session with a password, or accepts an invitation. */
   async signIn(body: PasswordSignInRequest, options: WriteOptions = {}): Promise<Answer<Session>> {
-    return this.#exchange.call({ kind: 'write', method: 'POST', path: '/api/v1/session/password', body, options, repeatable: 'never' });
+    return this.#exchange.call({
+      kind: 'write',
+      method: 'POST',
+      path: '/api/v1/session/password',
+      body,
+      options,
+      expects: 'role',
+      repeatable: 'never',
+    });
   }
 }

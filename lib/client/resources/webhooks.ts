@@ -23,35 +23,49 @@ export class Webhooks {
   }
 
   async list(options: ReadOptions = {}): Promise<Answer<WebhookList>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: WEBHOOKS, options, cacheable: false });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: WEBHOOKS, options, expects: 'items' });
   }
 
   async get(name: string, options: ReadOptions = {}): Promise<Answer<Webhook>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: pathOf(name), options, cacheable: false });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: pathOf(name), options, expects: 'revision' });
   }
 
   /** @param id that of one of the webhook's recent deliveries */
   async payload(name: string, id: string, options: ReadOptions = {}): Promise<Answer<WebhookPayload>> {
     const path = `${pathOf(name)}/deliveries/${encodeURIComponent(id)}`;
-    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, cacheable: false });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, expects: 'body' });
   }
 
   /** Creates a webhook, or changes the given fields. `ifMatch` names its revision. */
   async put(name: string, body: PutWebhookRequest, options: ConditionalWriteOptions = {}): Promise<Answer<WebhookChange>> {
-    return this.#exchange.call({ kind: 'write', method: 'PUT', path: pathOf(name), body, options, repeatable: 'key' });
+    return this.#exchange.call({ kind: 'write', method: 'PUT', path: pathOf(name), body, options, expects: 'revision', repeatable: 'key' });
   }
 
   async delete(name: string, options: ConditionalWriteOptions = {}): Promise<Answer<WebhookChange>> {
-    return this.#exchange.call({ kind: 'write', method: 'DELETE', path: pathOf(name), options, repeatable: 'key' });
+    return this.#exchange.call({ kind: 'write', method: 'DELETE', path: pathOf(name), options, expects: 'revision', repeatable: 'key' });
   }
 
   /** Creates a new signing secret. The old one signs too for a day. */
   async rotate(name: string, options: WriteOptions = {}): Promise<Answer<WebhookChange>> {
-    return this.#exchange.call({ kind: 'write', method: 'POST', path: `${pathOf(name)}/rotate`, options, repeatable: 'key' });
+    return this.#exchange.call({
+      kind: 'write',
+      method: 'POST',
+      path: `${pathOf(name)}/rotate`,
+      options,
+      expects: 'revision',
+      repeatable: 'key',
+    });
   }
 
   async test(name: string, options: WriteOptions = {}): Promise<Answer<WebhookDelivery>> {
     const patient = { ...options, maxWaitMs: options.maxWaitMs ?? TEST_WAIT_MS };
-    return this.#exchange.call({ kind: 'write', method: 'POST', path: `${pathOf(name)}/test`, options: patient, repeatable: 'never' });
+    return this.#exchange.call({
+      kind: 'write',
+      method: 'POST',
+      path: `${pathOf(name)}/test`,
+      options: patient,
+      expects: 'time',
+      repeatable: 'never',
+    });
   }
 }

@@ -2,7 +2,7 @@
 import { namespacePath } from '../../contract/api-paths.ts';
 import { INHERITS_HEADER, formatSources } from '../../contract/inheritance.ts';
 import type { ConsistencyMode, Entry } from '../../contract/model.ts';
-import type { InheritedList } from '../../contract/schemas/entries.ts';
+import type { InheritedList, Namespace } from '../../contract/schemas/entries.ts';
 import { type ConfmanError, isConfmanError, staleReplicaError } from '../errors.ts';
 import { acceptsCached, query } from '../request.ts';
 import type { AnswerCache, KeptAnswer } from '../cache.ts';
@@ -146,7 +146,7 @@ export class SnapshotSource {
   async #resolvedKeys(options: ReadOptions): Promise<{ readonly items: readonly Entry[]; readonly token: string | null }> {
     const path = `${namespacePath(this.#namespace)}/inherited${query({ prefix: this.#options.prefix, values: false, layers: true })}`;
     try {
-      const { data, meta } = await this.#exchange.call<InheritedList>({ kind: 'read', method: 'GET', path, options, cacheable: false });
+      const { data, meta } = await this.#exchange.call<InheritedList>({ kind: 'read', method: 'GET', path, options, expects: 'items' });
       return { items: data.items, token: meta.token };
     } catch (error) {
       // Nodes of version 0.4.0 lack the parameter.
@@ -163,7 +163,7 @@ export class SnapshotSource {
         path: this.#listPath(cursor),
         headers: cursor === undefined ? this.linkHeaders : undefined,
         options: { ...options, restricted: this.restricted },
-        cacheable: false,
+        expects: 'items',
       });
     // Later pages show the state of the first one.
     const { data, meta } = await page();
@@ -225,7 +225,9 @@ export class SnapshotSource {
     const path = this.via === undefined ? namespacePath(this.#namespace) : this.#inheritedPath({ key: '_', values: false });
     const headers = this.linkHeaders;
     try {
-      return (await this.#exchange.raw({ kind: 'read', method: 'GET', path, headers, options, cacheable: false })).meta.token ?? token;
+      const expects = this.via === undefined ? 'entries' : 'items';
+      const request = { kind: 'read', method: 'GET', path, headers, options, expects } as const;
+      return (await this.#exchange.call<Namespace & InheritedList>(request)).meta.token ?? token;
     } catch (error) {
       if (isConfmanError(error, 'namespace-not-found') && error.token !== null) return error.token;
       throw error;

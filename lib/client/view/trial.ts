@@ -1,6 +1,7 @@
 /** Reports on one candidate, from its arrival until it is dropped. */
 import type { Failure } from '../../contract/instances.ts';
 import { type FinalStatus, INSTANCE_HEADER, type LiveStatus, REPORT_MS, type RejectionReason } from '../../contract/rollouts.ts';
+import type { ReportReaderAnswer } from '../../contract/schemas/readers.ts';
 import { pauseBefore } from '../backoff.ts';
 import { pause } from '../environment.ts';
 import { isConfmanError } from '../errors.ts';
@@ -81,13 +82,14 @@ export class Trial {
     const body = { namespace: state.head.namespace, version: state.head.token ?? '0:0', rollout: this.id, ...report };
     const headers = { [INSTANCE_HEADER]: instance };
     try {
-      await exchange.call({
+      await exchange.call<ReportReaderAnswer>({
         kind: 'write',
         method: 'POST',
         path: '/api/v1/readers',
         headers,
         body,
         options: { signal, retry: false },
+        expects: 'name',
         repeatable: 'always',
       });
       return true;
