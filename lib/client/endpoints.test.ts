@@ -37,6 +37,24 @@ test('calls and streams return to the first endpoint once it is ready, and no ca
   expect(view.get('k')).toBe('2');
 });
 
+test("does not take a gateway's own success for the readiness of the first endpoint", async () => {
+  let aheadMs = 0;
+  const asked: string[] = [];
+  const fetcher: Fetch = async (url) => {
+    asked.push(url);
+    return Response.json(url.startsWith('http://gateway') ? { status: 'ok' } : { items: [] });
+  };
+  const environment = { ...systemEnvironment, now: () => systemEnvironment.now() + aheadMs };
+  const client = createClient({ endpoints: ['http://gateway', 'http://node'], fetch: fetcher, environment });
+  await client.policies.list();
+  asked.length = 0;
+  while (asked.filter((url) => url.endsWith('/health/ready')).length < 3) {
+    aheadMs += 31_000;
+    expect((await client.policies.list()).meta.attempts).toBe(1);
+    await new Promise(setImmediate);
+  }
+});
+
 test('returns less often to an endpoint that is ready, but fails at once', async () => {
   let nowMs = 0;
   const returns: number[] = [];

@@ -9,11 +9,9 @@ import { startDeadline } from './deadline.ts';
 import { checkedEndpoints, checkedKey } from './checked-options.ts';
 import { Endpoints } from './endpoints.ts';
 import { pause, systemEnvironment } from './environment.ts';
-import { absencePath, dropWritten } from './cache.ts';
-import { ConfmanError, errorOfAnswer, isAbsence } from './errors.ts';
+import { ConfmanError } from './errors.ts';
 import { explainDropped, explainsLess, withNoLeader } from './explain-failure.ts';
 import { attemptOnce, openStream } from './http.ts';
-import { metaOfKept } from './meta.ts';
 import { acceptsCached, headersOf } from './request.ts';
 import { Session } from './session.ts';
 import { mayHaveTakenEffect, RETRY_MS_MIN, WAIT_MS_DEFAULT, withUnknownOutcome } from './write-outcome.ts';
@@ -181,7 +179,8 @@ export class Exchange {
     } finally {
       if (changes !== undefined) this.#writes++;
       // The kept answers are removed even after a failure, because the write may have taken effect.
-      if (changes !== undefined && this.cache !== null) await dropWritten(this.cache, changes, answer !== null);
+      if (changes !== undefined && this.cache !== null)
+        await (await import('./cache.ts')).dropWritten(this.cache, changes, answer !== null);
     }
     const { token } = answer.meta;
     if (token !== null && changes !== undefined)
@@ -192,37 +191,9 @@ export class Exchange {
   async #read(request: ReadRequest & Expecting, deadline: Deadline): Promise<Answer<unknown>> {
     const cache = request.cacheable === true && acceptsCached(request.options) ? this.#options.cache : undefined;
     if (cache === undefined) return this.#attempts(request, deadline);
-    const first = startDeadline(this.environment, Math.min(this.timeouts.beforeCacheMs, deadline.remainingMs()), deadline.signal);
-    try {
-      return await this.#readAndKeep(request, first, cache);
-    } catch (error) {
-      if (!(error instanceof ConfmanError) || !error.retryable) throw deadline.signal.aborted ? deadline.error(error) : error;
-      const kept = (await cache.load(request.path)) ?? (await cache.load(absencePath(request.path)));
-      if (kept === null) return await this.#readAndKeep(request, deadline, cache);
-      const meta = metaOfKept(kept, this.environment.now(), 1);
-      this.notify({ type: 'from-cache', path: request.path, ageMs: meta.ageMs, code: error.code });
-      if (kept.path === absencePath(request.path)) throw errorOfAnswer(404, kept.body, {});
-      return { data: JSON.parse(kept.body), meta };
-    } finally {
-      first.close();
-    }
-  }
-
-  async #readAndKeep(request: ReadRequest & Expecting, deadline: Deadline, cache: AnswerCache): Promise<Answer<unknown>> {
-    const writesBefore = this.#writes;
-    const { body, data, meta } = await this.#attempts(request, deadline).catch(async (error: unknown) => {
-      if (!isAbsence(error)) throw error;
-      if ((await cache.load(request.path)) !== null) await cache.drop(request.path, (path) => path === request.path);
-      const absence = { path: absencePath(request.path), body: JSON.stringify(error.problem), token: error.token };
-      if (this.#writes === writesBefore) await cache.store({ ...absence, version: null, etag: null, atMs: this.environment.now() });
-      throw error;
-    });
-    // An answer read during a write may be older than the write, and must not be kept after it.
-    if (meta.status === 200 && this.#writes === writesBefore) {
-      const { version, token, etag } = meta;
-      await cache.store({ path: request.path, body, version, token, etag, atMs: this.environment.now() });
-    }
-    return { data, meta };
+    const { cachedRead } = await import('./cached-read.ts');
+    const read = async (limit: Deadline): Promise<RawAnswer> => this.#attempts(request, limit);
+    return cachedRead({ exchange: this, cache, path: request.path, read, writes: () => this.#writes }, deadline);
   }
 
   /**

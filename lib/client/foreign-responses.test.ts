@@ -1,5 +1,7 @@
 /** Calls every function of the client behind a gateway that responds by itself, and behind a proxy that drops Confman's headers. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { openapiDocument } from '../../server/features/api-reference/openapi.ts';
+import { routeTable } from '../../server/features/route-table.ts';
 import { startTestApis } from '../../server/features/testing/test-api.ts';
 import { type ConfmanClient, createClient } from './create-client.ts';
 import type { Fetch } from './fetch.ts';
@@ -89,9 +91,9 @@ test('a 304 is an outage unless the request is conditional', async () => {
 });
 
 describe('behind a proxy that drops the headers', () => {
-  const apis = startTestApis({ nodes: ['n1'], settings: { lab: true } });
+  const apis = startTestApis({ nodes: ['n1'] });
   let url = '';
-  let document: OpenApi;
+  const document = openapiDocument(routeTable(true), '0.0.0') as unknown as OpenApi;
   const dropping: Fetch = async (target, init) => {
     const { body, status, headers } = await fetch(target, init);
     return new Response(body, { status, headers: { 'content-type': headers.get('content-type') ?? '' } });
@@ -100,7 +102,6 @@ describe('behind a proxy that drops the headers', () => {
 
   beforeAll(async () => {
     [url = ''] = await apis.listen();
-    document = (await client().openapi()).data as unknown as OpenApi;
   });
   afterAll(async () => apis.close());
 
@@ -137,6 +138,7 @@ describe('behind a proxy that drops the headers', () => {
   test('the other functions work on a node', async () => {
     await client().config.put('app', 'app', { value: 'v' });
     expect(await client().config.value('app', 'app')).toBe('v');
+    expect((await client().openapi()).data).toHaveProperty('paths');
     expect(await invoke(client(), 'exportAudit')).toBeInstanceOf(Uint8Array);
     expect(await invoke(client(), 'events')).toMatchObject({ type: 'connected' });
     for await (const item of client().watch({ since: '0:0' })) if (item.type === 'change') break;

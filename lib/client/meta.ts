@@ -2,7 +2,6 @@
 import { INHERITS_HEADER } from '../contract/inheritance.ts';
 import { CONSISTENCY_MODES } from '../contract/model.ts';
 import type { FetchAnswer } from './fetch.ts';
-import type { KeptAnswer } from './cache.ts';
 import type { AnswerMeta, ReplicaReport } from './types.ts';
 
 export function metaOfAnswer(answer: FetchAnswer, endpoint: string, attempts: number): AnswerMeta {
@@ -23,24 +22,6 @@ export function metaOfAnswer(answer: FetchAnswer, endpoint: string, attempts: nu
     fromCache: false,
     ageMs: 0,
     ...(inherits === null ? {} : { inherits: inherits.split(',') }),
-  };
-}
-
-export function metaOfKept(kept: KeptAnswer, nowMs: number, attempts: number): AnswerMeta {
-  const ageMs = Math.max(0, nowMs - kept.atMs);
-  return {
-    status: 200,
-    version: kept.version,
-    token: kept.token,
-    consistency: null,
-    replicas: [],
-    etag: kept.etag,
-    requestId: null,
-    endpoint: null,
-    attempts,
-    replayed: false,
-    fromCache: true,
-    ageMs,
   };
 }
 
