@@ -31,7 +31,7 @@ export class Fleet {
     const endpoints = nodes.map(({ url }) => url);
     this.folder = mkdtempSync(join(folder, 'fleet-'));
     this.namespace = basename(this.folder);
-    const node = createNodeClient({ endpoints, key: adminKey });
+    const node = createNodeClient({ endpoints, key: adminKey, ca: nodes[0]?.spec.ca });
     this.client = node.client;
     this.#close = async () => node.close();
     this.env = { PATH: process.env['PATH'] ?? '', HOME: this.folder, CONFMAN_ENDPOINT: endpoints.join(), CONFMAN_KEY: adminKey };

@@ -13,6 +13,9 @@ export type Trait = (typeof TRAITS)[number];
 /** On a stream: the id under which the process asks for permits. A process may have several streams of one namespace. */
 export const PROCESS_HEADER = 'x-confman-process';
 
+/** After a key rotation: the SHA-256 of the API key with which the instance has started, in hexadecimal. Its ids stay bound to that key. */
+export const FIRST_KEY_HEADER = 'x-confman-first-key';
+
 export const FAILURE_SOURCES = [
   'program',
   'apply',

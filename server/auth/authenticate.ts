@@ -100,6 +100,12 @@ export class Authenticator {
     return this.#byKey(this.#lastKey(secret, undefined));
   }
 
+  /** The `keyId` that the principal of an API key has, or had before the key was revoked. This grants nothing. */
+  holderIdOf(secretHash: string): string | null {
+    const { row } = this.#options.keys.bySecretHash(secretHash);
+    return row === null ? null : (row.person ?? row.id);
+  }
+
   /** @returns null if the credentials are invalid whatever the state is */
   claimOf(credentials: Credentials): Claim | null {
     const secret = shownSecret(credentials);

@@ -35,6 +35,7 @@ const FORWARDED_HEADERS = [
   'x-confman-restricted',
   'x-confman-client',
   'x-confman-instance',
+  'x-confman-first-key',
   'x-confman-service',
 ];
 

@@ -67,7 +67,7 @@ interface Declared {
 
 /** Binds the id that an instance has chosen to its caller, so that nobody else can report for it. */
 export function instanceOf(
-  { keyId, name: caller }: Principal,
+  { keyId, name: caller }: Pick<Principal, 'keyId' | 'name'>,
   id: string | undefined,
   name: string,
   { service, traits, process }: Declared = {},

@@ -6,6 +6,7 @@ import { expect, test, vi } from 'vitest';
 import { type TestNamespace, put } from '../change-requests/testing/review-fixture.ts';
 import { type RolloutFixture, rolloutFixture } from './testing/rollout-fixture.ts';
 import { EventReader } from '../../http/testing/sse.ts';
+import { hashSecret } from '../../auth/secret.ts';
 import { stepBody } from '../change-requests/submit.ts';
 
 const webhookAllow: string[] = [];
@@ -71,6 +72,41 @@ test.each<readonly [string, string, (n: TestNamespace) => Promise<unknown>]>([
   expect(await r.show()).toMatchObject({ state: 'rolled-back', cause });
   if (cause === 'overwritten') expect(await r.next(instance)).toHaveProperty('version');
   expect(await r.next(instance)).toEqual({ id: null });
+});
+
+test('an instance stays the same with another key only if it names its first key, also at a lagging node', async () => {
+  const r = await prepared();
+  const { api, apis } = r.n.bed;
+  const createKey = async (scope: string) =>
+    (await api.post('/api/v1/keys', { name: 'web', role: 'viewer', scope: [scope] })).json as { id: string; secret: string };
+  const [first, stranger] = [await createKey(r.n.name), await createKey('elsewhere')];
+  await expect
+    .poll(() => apis.apps[1]!.inject({ url: '/api/v1/session', headers: { 'x-api-key': stranger.secret } }))
+    .toMatchObject({ statusCode: 200 });
+  const instance = await r.connect(undefined, { authorization: `Bearer ${first.secret}` });
+  await r.start();
+  await r.next(instance);
+  const body = { namespace: r.n.name, version: '0:0', rollout: (await r.show()).id, status: 'accepted' };
+  const report = async (key: string, firstKey: string, id = instance): Promise<number> => {
+    const headers = { 'x-api-key': key, 'x-confman-instance': id, 'x-confman-first-key': firstKey };
+    return (await apis.apps[1]!.inject({ method: 'POST', url: '/api/v1/readers', headers, body })).statusCode;
+  };
+  const lagging = apis.cluster.engine('n2');
+  for (const isHeld of [true, false]) {
+    lagging.holdApply(isHeld);
+    const { secret } = await createKey(r.n.name);
+    if (isHeld) await api.delete(`/api/v1/keys/${first.id}`);
+    const proof = hashSecret(first.secret);
+    expect([
+      await report(secret, proof),
+      await report(secret, proof, 'another-one'),
+      await report(secret, hashSecret(secret)),
+      await report(secret, hashSecret(first.id)),
+      await report(secret, first.id),
+      await report(stranger.secret, proof),
+    ]).toEqual([200, 409, 409, 409, 400, 403]);
+  }
+  await expect.poll(() => report(first.secret, hashSecret(first.secret))).toBe(401);
 });
 
 test('validates a start', async () => {

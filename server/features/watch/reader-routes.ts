@@ -2,20 +2,42 @@
 import { TokenError } from '../../../lib/contract/token.ts';
 import * as schemas from '../../../lib/contract/schemas/readers.ts';
 import { ServiceError } from '../../services/errors.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { requireSubscriber } from '../../services/rules/links.ts';
 import { listReaders } from './list-readers.ts';
 import { plainAnswer } from '../../http/response.ts';
 import { header } from '../../http/request-context.ts';
+import type { Principal } from '../../auth/principal.ts';
+import type { ApiRuntime } from '../../http/runtime.ts';
 import type { Call } from '../../services/call.ts';
 import type { ApiRequest } from '../../http/exchange.ts';
 import { INSTANCE_HEADER } from '../../../lib/contract/rollouts.ts';
-import { SERVICE_HEADER } from '../../../lib/contract/instances.ts';
+import { FIRST_KEY_HEADER, SERVICE_HEADER } from '../../../lib/contract/instances.ts';
 import { CONTAINS_HEADER } from '../../../lib/contract/restarts.ts';
 import { Permit, PermitRequest } from '../../../lib/contract/schemas/restarts.ts';
 import { requestPermit } from '../rollouts/permits/service.ts';
 import { instanceOf } from '../rollouts/instances.ts';
 import { reportRollout } from '../rollouts/control.ts';
 import { rolloutRoute } from '../rollouts/runtime.ts';
+
+export const FIRST_KEY_DOC = { 'X-Confman-First-Key': 'After a key rotation: SHA-256 of the API key with which the instance has started' };
+
+/** The caller to whom the ids of an instance are bound. After a key rotation it is still the first one, whose key's hash no route reveals. */
+export function ownerOf(api: ApiRuntime, request: ApiRequest, { principal }: Call): Pick<Principal, 'keyId' | 'name'> {
+  const hash = header(request.raw, FIRST_KEY_HEADER);
+  if (hash === undefined) return principal;
+  if (!/^[0-9a-f]{64}$/.test(hash))
+    throw new ServiceError(
+      'invalid-parameter',
+      'X-Confman-First-Key must be the SHA-256 of an API key, as 64 lowercase hexadecimal digits',
+    );
+  const keyId = api.authenticator.holderIdOf(hash);
+  if (keyId === null && (principal.authenticatedIndex ?? 0) > api.services.engine.view(CLUSTER_GROUP).appliedIndex)
+    throw new ServiceError('node-not-ready', 'this node is behind, and may not know the first API key of the instance yet', {
+      retryAfterMs: 1000,
+    });
+  return { keyId: keyId ?? principal.keyId, name: principal.name };
+}
 
 /** Name of the reader: its own if that is valid, otherwise that of its API key. A bad name never fails a read. */
 export function readerName(request: ApiRequest, call: Call): string {
@@ -62,6 +84,7 @@ export const readerRoutes = [
     headers: {
       'X-Confman-Client': 'Name of the reader; by default that of its API key',
       'X-Confman-Instance': 'With `rollout`: the id that the watch has sent',
+      ...FIRST_KEY_DOC,
     },
     answers: { 200: { description: 'Noted in memory; a final report on a rollout is committed', schema: schemas.ReportReaderAnswer } },
     handle: async ({ api, call, write, body, request }) => {
@@ -69,7 +92,7 @@ export const readerRoutes = [
       const name = readerName(request, call);
       const { namespace, rollout: id, status, reason = null, failure } = body;
       if (id !== undefined && status !== undefined) {
-        const { instance } = instanceOf(call.principal, header(request.raw, INSTANCE_HEADER), name);
+        const { instance } = instanceOf(ownerOf(api, request, call), header(request.raw, INSTANCE_HEADER), name);
         await reportRollout(api.services, write(), { namespace, id, instance, status, reason, failure });
         return plainAnswer({ name });
       }
@@ -95,6 +118,7 @@ export const readerRoutes = [
     body: PermitRequest,
     headers: {
       'X-Confman-Instance': 'Random id of the instance',
+      ...FIRST_KEY_DOC,
       'X-Confman-Service': 'Its service; by default `unnamed`',
       'X-Confman-Contains': 'With commas: digests of earlier writes that `values` still contain',
       'X-Confman-Client': 'Its name; by default that of its API key',
@@ -102,7 +126,7 @@ export const readerRoutes = [
     answers: { 200: { description: 'The state of the permit', schema: Permit } },
     handle: async ({ api, call, body, request }) => {
       const declared = { service: header(request.raw, SERVICE_HEADER) };
-      const instance = instanceOf(call.principal, header(request.raw, INSTANCE_HEADER), readerName(request, call), declared);
+      const instance = instanceOf(ownerOf(api, request, call), header(request.raw, INSTANCE_HEADER), readerName(request, call), declared);
       return plainAnswer(await requestPermit(api.services, call, instance, body, header(request.raw, CONTAINS_HEADER)));
     },
   }),

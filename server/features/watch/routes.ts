@@ -11,7 +11,7 @@ import type { Answer } from '../../http/response.ts';
 import { accepts } from '../../http/negotiation.ts';
 import { header } from '../../http/request-context.ts';
 import { route } from '../../http/route.ts';
-import { readerName } from './reader-routes.ts';
+import { FIRST_KEY_DOC, ownerOf, readerName } from './reader-routes.ts';
 import type { RouteContext } from '../../http/route.ts';
 import { PROCESS_HEADER, SERVICE_HEADER, TRAITS_HEADER } from '../../../lib/contract/instances.ts';
 import { INHERITS_HEADER } from '../../../lib/contract/inheritance.ts';
@@ -61,6 +61,7 @@ export const streamRoutes = [
       'Last-Event-ID': 'Continue after this event',
       'X-Confman-Client': 'Name of the reader; by default that of its API key',
       'X-Confman-Instance': 'Random id with which the reader takes part in rollouts',
+      ...FIRST_KEY_DOC,
       'X-Confman-Service': 'Service of the instance; by default `unnamed`',
       'X-Confman-Traits': 'With commas: `canary`, `health-check`',
       'X-Confman-Process': 'The id with which its process asks for permits',
@@ -87,7 +88,9 @@ export const streamRoutes = [
         process: header(context.request.raw, PROCESS_HEADER),
       };
       const instance =
-        id === undefined ? undefined : { ...instanceOf(call.principal, id, reader, declared), connectedMs: api.services.sources.nowMs() };
+        id === undefined
+          ? undefined
+          : { ...instanceOf(ownerOf(api, context.request, call), id, reader, declared), connectedMs: api.services.sources.nowMs() };
       const input: WatchInput = { ...query, reader, instance, inherits, since: sinceOf(context as never, query.since) };
       return streaming(context as never, async () => startWatch(api.services, api.readers, call, input));
     },
