@@ -53,6 +53,12 @@ export function immediateCommand({ namespace, number }: Pick<Rollout, 'namespace
   return `confman rollout rollback ${namespace} ${number} --immediate`;
 }
 
+/** For a pause, the command that ends it. */
+export function resumeLines({ namespace, number, state, cause }: Rollout): readonly string[] {
+  const action = cause === 'unaffected' ? 'advance' : 'resume';
+  return state === 'paused' ? [`to continue: confman rollout ${action} ${namespace} ${number}`] : [];
+}
+
 /** For a rollback that has just begun, how its instances return, unless they all fit into one batch. */
 export function returnLines(rollout: Rollout): readonly string[] {
   const { state, immediate, plan, services = [] } = rollout;
@@ -93,12 +99,12 @@ export class Progress {
     this.#output = output;
   }
 
-  /** Prints a line, unless it is the same as the one before. */
-  async line(text: string): Promise<void> {
+  /** Prints a line and its advice, unless it is the same as the one before. */
+  async line(text: string, advice: readonly string[] = []): Promise<void> {
     if (text === this.#last) return;
     this.#last = text;
     await this.clear();
-    await this.#output.write(`${printable(text)}\n`);
+    await this.#output.write([text, ...advice].map((one) => `${printable(one)}\n`).join(''));
   }
 
   async lines(texts: readonly string[]): Promise<void> {
@@ -112,7 +118,8 @@ export class Progress {
       ...this.#stageLines(rollout),
       ...this.#unprinted([...(isActive(state) ? [...shareLines(rollout), ...sourceLines(rollout)] : []), ...eventLines(rollout)]),
     ]);
-    if (state !== 'running') await this.line(state === 'published' ? `published, version ${publishedVersion}` : status);
+    if (state !== 'running')
+      await this.line(state === 'published' ? `published, version ${publishedVersion}` : status, resumeLines(rollout));
     else if (isTerminal) await this.#output.write(ERASE_LINE + printable(liveLine(rollout)).slice(0, Math.max(BAR_CHARS, columns - 1)));
     else if (plan.bake === 'manual') await this.line(status);
   }

@@ -50,7 +50,8 @@ test('starts, pauses, resumes, advances and watches', async () => {
   await cli(r, 'rollout start NS --bake manual --detach');
   const baking = await r.until({ counts: { accepted: 1 } }, 'accepted');
   expect((await cli(r, 'rollout status NS')).stdout).toContain(`accepted   ${instance}`);
-  expect((await cli(r, 'rollout pause NS')).stdout).toContain('paused: requested by ann');
+  const paused = `paused: requested by ann\nto continue: confman rollout resume ${r.n.name} 1\n`;
+  for (const command of ['pause', 'status']) expect((await cli(r, `rollout ${command} NS`)).stdout).toContain(paused);
   await cli(r, 'rollout resume NS');
   await r.until({ status: baking.status }, 'accepted');
   await cli(r, 'rollout advance NS 1');

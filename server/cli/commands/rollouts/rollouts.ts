@@ -15,7 +15,7 @@ import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { announce, coverageLines, linesText } from './coverage.ts';
 import { planOf } from './plan.ts';
-import { immediateCommand, returnLines, stageLines } from './progress.ts';
+import { immediateCommand, resumeLines, returnLines, stageLines } from './progress.ts';
 import { holdLines, printNotes, restartLines, restartsOf, sourceLines } from './restarts.ts';
 import { afterStart, watchRollout } from './wait.ts';
 
@@ -122,6 +122,7 @@ export async function status(run: Run, args: readonly string[]): Promise<undefin
     const returning = data.state === 'rolled-back' && data.id === preview.latest?.id ? (restarts?.returning ?? 0) : 0;
     const lines = [
       `${namespace} #${number}: ${data.status}`,
+      ...resumeLines(data),
       ...(returning === 0
         ? []
         : [`still on the candidate: ${countOf(returning, 'instance')}. To return all at once: ${immediateCommand(data)}`]),
@@ -160,7 +161,9 @@ export function control(action: RolloutAction): (run: Run, args: readonly string
         throw ended?.id === id ? new CommandError(`${explain(cause)}\n  ${endText(ended)}`, EXIT.conflict, { cause }) : cause;
       }
       const data = await latest();
-      await print(run.io, output, data, () => linesText([`${name.namespace} #${name.number}: ${data.status}`, ...returnLines(data)]));
+      await print(run.io, output, data, () =>
+        linesText([`${name.namespace} #${name.number}: ${data.status}`, ...resumeLines(data), ...returnLines(data)]),
+      );
     });
   };
 }
