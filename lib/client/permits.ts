@@ -66,6 +66,8 @@ export class Permits {
   readonly #closed = new AbortController();
   readonly #reports = new Set<Promise<void>>();
   #sequence = 0;
+  /** The sequence number of the latest failure. The retry of an earlier `healthy` would withdraw it. */
+  #failedSequence = 0;
   /** `origin` is what the program ran before it began to switch. */
   #holding: { readonly target: Target; readonly origin: Switch['from']; readonly stop: () => void } | null = null;
   #released: { readonly target: Target; readonly atMs: number } | null = null;
@@ -292,8 +294,10 @@ export class Permits {
     const { signal } = this.#closed;
     const request = { ...target, status, failure, sequence: ++this.#sequence };
     const endMs = environment.now() + blameMs;
+    if (status === 'failed') this.#failedSequence = request.sequence;
+    const isTrue = (): boolean => status !== 'healthy' || request.sequence > this.#failedSequence;
     const deliver = async (): Promise<void> => {
-      for (let failures = 0; (await this.#send(request, signal)) === null && environment.now() < endMs; failures++)
+      for (let failures = 0; isTrue() && (await this.#send(request, signal)) === null && environment.now() < endMs; failures++)
         await pause(environment, this.#backoffMs(failures), signal);
     };
     this.#track(deliver());

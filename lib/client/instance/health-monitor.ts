@@ -14,6 +14,9 @@ export interface MonitorOptions<Cause> {
 export class HealthMonitor<Cause> {
   readonly #options: MonitorOptions<Cause>;
   #running: AbortController | null = null;
+  #isSuspended = false;
+  /** The health before the latest check, if that began during a suspension and has not passed. */
+  #beforeDoubt: Health<Cause> | null = null;
 
   constructor(options: MonitorOptions<Cause>) {
     this.#options = options;
@@ -35,20 +38,34 @@ export class HealthMonitor<Cause> {
     void this.#run(health, this.#running.signal);
   }
 
+  /** The program may be restarting until `proceed`. Checks that fail meanwhile are reported, and do not count towards a verdict. */
+  suspend(): void {
+    this.#isSuspended = true;
+  }
+
+  /** Repeats at once a check that has not counted. */
+  proceed(): void {
+    this.#isSuspended = false;
+    if (this.#beforeDoubt !== null) this.resume(this.#beforeDoubt);
+  }
+
   /** Ends the checks, and discards the result of a running one. */
   stop(): void {
     this.#running?.abort();
-    this.#running = null;
+    [this.#running, this.#isSuspended, this.#beforeDoubt] = [null, false, null];
   }
 
   async #run(first: Health<Cause>, signal: AbortSignal): Promise<void> {
     const { environment, check, intervalMs, onResult } = this.#options;
     for (let health = first; !signal.aborted;) {
       const interval = pause(environment, intervalMs(health), signal).catch(() => undefined);
+      const counts = !this.#isSuspended;
+      this.#beforeDoubt = counts ? null : health;
       const cause = await check(signal);
       if (signal.aborted as boolean) return;
-      health = afterCheck(health, cause, environment.now());
-      onResult(health);
+      if (cause === null) this.#beforeDoubt = null;
+      if (counts || cause === null) health = afterCheck(health, cause, environment.now());
+      onResult({ ...health, cause });
       await interval;
     }
   }

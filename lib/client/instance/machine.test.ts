@@ -250,13 +250,13 @@ describe('fallback', () => {
   test('ends with the program if the last known good values fail too', () => {
     const world = fallenBack();
     world.exit(3);
-    expect(world.take()).toEqual(['exit 3']);
+    expect(world.take()).toEqual(['failed program', 'exit 3']);
   });
 
   test('retries the published values after an outage that the last known good ones did not cure', () => {
     const world = fallenBack();
     world.check(null, status500, status500, status500, null);
-    expect(world.take()).toEqual(['accept 1 as fallback', 'stop']);
+    expect(world.take()).toEqual(['failed http-probe', 'accept 1 as fallback', 'stop']);
     world.gone();
     expect(world.take()).toEqual(['start 2']);
   });

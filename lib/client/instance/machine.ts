@@ -39,6 +39,7 @@ import {
   mustWait,
   needsStart,
   needsSwitch,
+  outageWith,
   targetOf,
   andThen,
   unready,
@@ -66,6 +67,7 @@ export function begin<W extends Wanted>(offered: W, lastKnownGood: W | null, fai
     knownBad: failure === null ? null : { wanted: offered, failure, isInDoubt: false },
     origin: null,
     outage: null,
+    downSinceMs: null,
     hasWorked: false,
     permit: null,
     isHeld: false,
@@ -89,9 +91,12 @@ export function step<W extends Wanted>(
   );
   assertInvariants(state, event, reacted, options);
   const [{ outage, current, leaving, phase }, effects] = reacted;
+  const after = { ...reacted[0], downSinceMs: outage?.failure === undefined ? null : (state.downSinceMs ?? nowMs) };
   const isNews = outage?.status !== state.outage?.status || JSON.stringify(outage?.failure) !== JSON.stringify(state.outage?.failure);
   // This comes first, so that the cluster counts the instance before it gets its permit back.
-  return isNews && !leaving && phase !== 'ended' ? [reacted[0], [{ type: 'availability', wanted: current, outage }, ...effects]] : reacted;
+  return isNews && !leaving && phase !== 'ended'
+    ? [after, [{ type: 'availability', wanted: current, outage }, ...effects]]
+    : [after, effects];
 }
 
 function assertInvariants<W extends Wanted>(
@@ -301,6 +306,7 @@ function load<W extends Wanted>(state: Supervisor<W>, wanted: W, starts: boolean
     isBlamed: false,
     isHeld: state.isHeld && (wanted === current || wanted === state.origin?.ran),
     origin: originAfter(state, wanted, options),
+    outage: outageWith(state, wanted, nowMs),
     settling: null,
     killAtMs: null,
   };

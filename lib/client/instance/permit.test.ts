@@ -1,6 +1,7 @@
 /** Tests on virtual time when the machine asks for its permit, waits for it, and returns it. */
 import { describe, expect, test } from 'vitest';
 import { candidate, healthy, status500, wanted, World } from '../testing/instance-world.ts';
+import type { Wanted } from './types.ts';
 
 describe('permits', () => {
   test('a healthy program waits for its permit, and keeps it until the values are proven', () => {
@@ -120,6 +121,41 @@ describe('permits', () => {
     expect(world.take()).toEqual(['stop', 'start 2']);
     world.check(null);
     expect(world.take()).toEqual(['availability 2 ready', 'accept 2']);
+  });
+
+  test.for([
+    { checks: 1, verdict: ['reject 2 http-probe'] },
+    { checks: 4, verdict: [] },
+  ])('a program that has failed $checks checks of its start before a candidate has the verdict $verdict', ({ checks, verdict }) => {
+    const world = new World(wanted(1), { checked: true, limitsCandidates: true });
+    world.check(...Array.from({ length: checks }, () => status500));
+    world.change(candidate(wanted(2), wanted(1)));
+    world.check(...Array.from({ length: 13 }, () => status500));
+    expect(world.take().filter((line) => line.startsWith('reject'))).toEqual(verdict);
+  });
+
+  test('a return to a fallback that fails ends its permit, and a recovery withdraws only that failure', () => {
+    const world = healthy({ paced: true, fallback: true, keepsFallback: true });
+    const switchTo = (values: Wanted): void => {
+      world.change(values);
+      world.event({ type: 'permitted' });
+      world.gone();
+    };
+    switchTo(wanted(2));
+    world.exit(1);
+    world.gone();
+    world.check(null, null);
+    world.take();
+    world.check(status500, status500, status500, null);
+    expect(world.take()).toEqual(['failed http-probe']);
+    switchTo(candidate(wanted(3), wanted(2)));
+    world.exit(1);
+    world.gone();
+    world.take();
+    world.check(...Array.from({ length: 12 }, () => status500));
+    expect([world.take(), world.state.permit]).toEqual([['failed http-probe'], null]);
+    world.check(null);
+    expect(world.take()).toEqual(['recovered', 'accept 1 as fallback']);
   });
 
   test.for([false, true])('a program that never reads is excused, unless it has passed a check: %s', (hasPassed) => {

@@ -34,7 +34,7 @@ export function leave<W extends Wanted>(state: Supervisor<W>, failure: Failure |
   const left = { type: 'leave', failure: null } as const;
   // A deployment stops a starting program just as a liveness probe stops a broken one.
   const hasServed = evidence.isProven || (evidence.hasPassed && !mayReachOldProcess(evidence, options));
-  const isStarting = !hasServed && nowMs < evidence.sinceMs + options.startupMs;
+  const isStarting = state.isLoading || (!hasServed && nowMs < evidence.sinceMs + options.startupMs);
   if (current.candidate !== undefined && (isStarting || isExcused(state)))
     return [state, [{ type: 'abandon', wanted: current, failure }, left]];
   return isStarting && lastKnownGood !== null && !isNew(state) ? [state, [left]] : blame(state, failure);

@@ -86,6 +86,8 @@ export interface Supervisor<W extends Wanted> {
   readonly origin: { readonly ran: W; readonly isReturning: boolean } | null;
   /** Why the program does not serve. Only evidence changes this, so `failing` lasts through a switch until the new values work. */
   readonly outage: Outage | null;
+  /** Since when `outage` has named a failure. */
+  readonly downSinceMs: number | null;
   /** Whether any values have worked in this process. */
   readonly hasWorked: boolean;
   /** The restart permit, and the settings that it is for. Until `keptUntilMs`, a write does not replace the request. */

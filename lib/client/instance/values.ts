@@ -1,6 +1,7 @@
 /** What follows from a state of the machine in `machine.ts`. */
 import { isDown } from './evidence.ts';
 import type { Failure } from '../../contract/instances.ts';
+import { HEALTH_FAILURES_MAX, REPORT_MS } from '../../contract/rollouts.ts';
 import type { Outage, Step, Supervisor, SupervisorOptions, Wanted } from './types.ts';
 
 /** Continues a step from the state that it has reached. */
@@ -65,6 +66,14 @@ export function mustWait<W extends Wanted>(state: Supervisor<W>): boolean {
 /** Whether the program has been failing since before its candidate. That may be the fix, but is not the cause. */
 export function isExcused<W extends Wanted>({ current, outage }: Supervisor<W>): boolean {
   return current.candidate !== undefined && outage?.status === 'failing';
+}
+
+/** A program that has been down for as long as a verdict takes is failing when it takes a candidate, also if its startup time still runs. */
+export function outageWith<W extends Wanted>({ current, outage, downSinceMs }: Supervisor<W>, next: W, nowMs: number): Outage | null {
+  const isLong = downSinceMs !== null && nowMs - downSinceMs >= (HEALTH_FAILURES_MAX - 1) * REPORT_MS;
+  return outage !== null && isLong && current.candidate === undefined && next.candidate !== undefined
+    ? { ...outage, status: 'failing' }
+    : outage;
 }
 
 export function unready<W extends Wanted>({ outage }: Supervisor<W>, failure: Failure | undefined): Outage {

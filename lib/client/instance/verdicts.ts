@@ -157,13 +157,17 @@ export function fail<W extends Wanted>(before: Supervisor<W>, failure: Failure, 
   // The values that it has skipped may be held back, so a program that fails at its origin awaits a response.
   const isHeld = before.isHeld || current === before.origin?.ran;
   const state = { ...judged, origin: null, isHeld, outage: { status: 'failing', failure } as const };
-  // If the last known good values fail too, the published ones may not be to blame. They are retried once the program has recovered.
-  if (knownBad !== null && current === lastKnownGood)
-    return [{ ...state, knownBad: { ...knownBad, isInDoubt: !evidence.isProven && options.keepsFallback !== true } }, []];
-  const areNew = isNew(state);
+  const isFallback = knownBad !== null && current === lastKnownGood;
+  const areNew = !isFallback && isNew(state);
   const fallsBack = options.fallback && areNew;
   const effects = [{ type: 'failed', values: current, failure, isNew: areNew, fallsBack }] as const;
   const failed = { ...state, isBlamed: true, permit: null, settling: null };
+  if (isFallback) {
+    // If the last known good values fail too, the published ones may not be to blame. They are retried once the program has recovered.
+    const isInDoubt = !evidence.isProven && options.keepsFallback !== true;
+    // Without a permit of its own, a recovery would withdraw the failure of the published values.
+    return [{ ...failed, isBlamed: before.isBlamed || before.permit?.state === 'used', knownBad: { ...knownBad, isInDoubt } }, effects];
+  }
   if (!fallsBack) return [failed, effects];
   const origin = state.isHeld && lastKnownGood !== null ? { ran: lastKnownGood, isReturning: true } : null;
   return [{ ...failed, origin, knownBad: { wanted: running(state), failure, isInDoubt: false }, isEnvironmentOnTrial: true }, effects];

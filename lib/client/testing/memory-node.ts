@@ -19,6 +19,8 @@ export class MemoryNode {
   permit: PermitState = 'granted';
   /** Time that such a response takes. */
   permitMs = 0;
+  /** Requests with this status do not arrive. */
+  lostStatus: PermitRequest['status'] | null = null;
   readonly #streams = new Set<(text: string) => void>();
   #value = 'good';
   #revision = 1;
@@ -104,6 +106,7 @@ export class MemoryNode {
       this.availabilities.push(request);
       return this.#respond(200, { state: 'none' });
     }
+    if (request.status === this.lostStatus) throw new TypeError('fetch failed');
     this.permits.push({ ...request, contains: headers[CONTAINS_HEADER] });
     // A real node keeps these requests open.
     if (request.status === 'waiting' || request.status === 'held') await new Promise((resolve) => void setTimeout(resolve, 1000));

@@ -39,6 +39,8 @@ interface Call {
 }
 
 const applyTimeoutMsDefault = 60_000;
+/** A shorter first `apply` is not worth two requests. */
+const slowStartMs = 100;
 const overdue: Failure = { source: 'apply', timedOut: true };
 
 export class ViewDriver {
@@ -195,7 +197,8 @@ export class ViewDriver {
   }
 
   #reload(snapshot: Snapshot, keepsChecks: boolean): void {
-    if (!keepsChecks) this.#monitor.stop();
+    if (keepsChecks) this.#monitor.suspend();
+    else this.#monitor.stop();
     void this.#apply(snapshot);
   }
 
@@ -224,7 +227,12 @@ export class ViewDriver {
     if (apply === undefined || closed.aborted) return;
     const controller = new AbortController();
     const expire = (): void => this.#expire(call, new ConfmanError('deadline', `apply has not finished within ${applyTimeoutMs} ms`));
-    const cancelTimer = applyTimeoutMs === Infinity ? () => undefined : exchange.environment.after(applyTimeoutMs, expire);
+    const cancelExpiry = applyTimeoutMs === Infinity ? undefined : exchange.environment.after(applyTimeoutMs, expire);
+    const endStart = this.#opening === null ? undefined : this.#beginStart(snapshot);
+    const cancelTimer = (): void => {
+      cancelExpiry?.();
+      endStart?.();
+    };
     const call: Call = { snapshot, controller, cancelTimer, isOverdue: false };
     this.#call = call;
     // The report on an earlier state must not replace that on a candidate, which is not throttled.
@@ -250,6 +258,24 @@ export class ViewDriver {
     this.#endLoad(null, null);
   }
 
+  /**
+   * Reports a slow first `apply` as an outage, so that no rollout selects a program that does not serve yet, and has no view to leave with.
+   *
+   * @returns a function that ends the report
+   */
+  #beginStart(snapshot: Snapshot): () => void {
+    const { exchange, permits, closed } = this.#parts;
+    let isReported = false;
+    const cancel = exchange.environment.after(slowStartMs, () => {
+      isReported = this.#runner.state.outage === null;
+      if (isReported) permits?.setOutage([snapshot], { status: 'unready' });
+    });
+    return () => {
+      cancel();
+      if (isReported && !closed.aborted && this.#runner.state.outage === null) permits?.setOutage([snapshot], null);
+    };
+  }
+
   #expire(call: Call, error: ConfmanError): void {
     const hasFailed = this.#options.applyTimeoutMs !== undefined || this.#options.fallback === true;
     call.isOverdue = true;
@@ -262,6 +288,7 @@ export class ViewDriver {
   /** The machine learns first what has worked or been written meanwhile, because both decide about a fallback. */
   #endLoad(failure: Failure | null, late: Failure | null): void {
     if (failure !== null) this.#throttle.flush();
+    this.#monitor.proceed();
     this.offer();
     if (failure !== null) this.#runner.dispatch({ type: 'not-loaded', failure });
     this.#runner.dispatch({ type: 'load-ended', overdue: late });

@@ -1,6 +1,6 @@
 /** Tests when a view asks for a restart permit, and what waits for it. */
 import { describe, expect, test, vi } from 'vitest';
-import { applied, healthy, node, notices, offer, open, pass, saved, switches, viewFixture } from '../testing/view-fixture.ts';
+import { applied, healthy, node, notices, offer, open, pass, saved, subscribe, switches, viewFixture } from '../testing/view-fixture.ts';
 
 viewFixture();
 
@@ -141,6 +141,29 @@ describe('pacing', () => {
     view.accept(view.snapshot());
     await pass();
     expect(node.availabilities.map(({ status }) => status)).toEqual(['failing']);
+  });
+
+  test('counts as down during a slow first apply, so that no rollout selects it', async () => {
+    const opened = subscribe({ apply: async () => new Promise((resolve) => void setTimeout(resolve, 3000)) });
+    await pass(1000);
+    expect(node.availabilities.map(({ status }) => status)).toEqual(['unready']);
+    await pass(20_000);
+    await opened;
+    expect(node.availabilities.map(({ status }) => status)).toEqual(['unready', 'ready', 'proven']);
+  });
+
+  test('does not retry the report of a success after that of a failure, which it would withdraw', async () => {
+    let passes = true;
+    await open({ healthy: () => passes });
+    node.lostStatus = 'healthy';
+    node.write('new', true);
+    await pass(1000);
+    passes = false;
+    await pass(15_000);
+    expect(switches()).toEqual(['requested', 'switching', 'failed']);
+    node.lostStatus = null;
+    await pass(10_000);
+    expect(switches()).not.toContain('healthy');
   });
 
   test('leaves no timer behind', async () => {
