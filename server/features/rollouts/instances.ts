@@ -48,7 +48,9 @@ interface NodeCensus {
 }
 
 export interface Census
-  extends Pick<Observation, 'connected' | 'conditions' | 'excused' | 'reports' | 'missing'>, Pick<NodeCensus, 'otherReaders' | 'progress'> {
+  extends
+    Pick<Observation, 'connected' | 'conditions' | 'excused' | 'departed' | 'reports' | 'missing'>,
+    Pick<NodeCensus, 'otherReaders' | 'progress'> {
   readonly consulReaders: number;
   /** Streams that follow the namespace as a source, by consumer. */
   readonly inheriting: ReadonlyMap<string, number>;
@@ -101,8 +103,9 @@ export function inheritingInstance(instance: Connected, consumer: string): Conne
 function uncovered(
   parts: readonly NodeCensus[],
   connected: readonly Connected[],
-): Pick<Census, 'otherReaders' | 'consulReaders' | 'disconnected'> {
-  const gone = new Map(parts.flatMap(({ disconnected = [] }) => disconnected).map((one) => [`${one.service} ${one.name}`, one]));
+): Pick<Census, 'otherReaders' | 'consulReaders' | 'disconnected' | 'departed'> {
+  const ended = parts.flatMap(({ disconnected = [] }) => disconnected);
+  const gone = new Map(ended.map((one) => [`${one.service} ${one.name}`, one]));
   const others = parts.flatMap((part) => part.others ?? []);
   if (gone.size > 0) for (const { service, name } of connected) gone.delete(`${service} ${name}`);
   const disconnected = [...gone.values()];
@@ -115,6 +118,7 @@ function uncovered(
     otherReaders: names.size + consulReaders + unnamed,
     consulReaders,
     disconnected: disconnected.filter(({ process }) => !stopped.has(process)),
+    departed: ended.filter(({ process }) => stopped.has(process)).map(({ instance }) => instance),
   };
 }
 
@@ -254,6 +258,16 @@ export class Instances {
     return undefined;
   }
 
+  #departures(namespace: string, sinceMs: number): Pick<NodeCensus, 'disconnected' | 'stopped'> {
+    const isWanted = (one: { readonly namespace: string; readonly atMs: number }): boolean =>
+      one.namespace === namespace && one.atMs >= sinceMs;
+    this.#forget();
+    return {
+      disconnected: [...this.#disconnected].filter(isWanted).map(({ instance }) => instance),
+      stopped: [...this.#stopped].filter(isWanted).map(({ process }) => process),
+    };
+  }
+
   #local(question: Question): NodeCensus {
     const { namespace, id, instance } = question;
     const nowMs = this.#tickMs();
@@ -271,15 +285,12 @@ export class Instances {
         .of(namespace)
         .map(({ name, pollers = 0 }) => [name, pollers] as const)
         .filter(([name, consul]) => consul > 0 || !names.has(name));
-      this.#forget();
-      const disconnected = [...this.#disconnected].filter((one) => one.namespace === namespace).map((one) => one.instance);
       return {
         connected,
         reports: [],
         otherReaders: others.length,
         others,
-        disconnected,
-        stopped: [...this.#stopped].filter((one) => one.namespace === namespace).map(({ process }) => process),
+        ...this.#departures(namespace, -Infinity),
         conditions,
         layering: this.#readers.layering(namespace),
         progress: null,
@@ -288,15 +299,10 @@ export class Instances {
     const [known, timers] = [this.#reports.get(namespace), this.timers.get(namespace)];
     const reports = [...(known?.id === id ? known.byInstance : [])].map(([one, report]) => told(one, report));
     const excused = this.#exchangeExcused(question);
-    if (timers?.id !== id) return { connected, conditions, excused, reports, otherReaders: 0, progress: null };
+    const common = { connected, conditions, reports, otherReaders: 0, ...this.#departures(namespace, nowMs - SILENT_MS) };
+    if (timers?.id !== id) return { ...common, excused, progress: null };
     const endMs = timers.bakeEndMs ?? Infinity;
     const bakeRemainingMs = endMs === Infinity ? null : Math.max(0, Math.ceil(endMs - nowMs));
-    return {
-      connected,
-      conditions,
-      reports,
-      otherReaders: 0,
-      progress: { stageSequence: timers.stageSequence, bakeRemainingMs, silent: [...timers.silent] },
-    };
+    return { ...common, progress: { stageSequence: timers.stageSequence, bakeRemainingMs, silent: [...timers.silent] } };
   }
 }

@@ -53,6 +53,8 @@ export interface Observation {
   readonly conditions?: readonly Condition[] | undefined;
   /** `Timers.excused` of the previous driver. */
   readonly excused?: ReadonlySet<string> | undefined;
+  /** Instances that have lately shut down cleanly. */
+  readonly departed?: readonly string[] | undefined;
   readonly reports: ReadonlyMap<string, Report>;
   /** Nodes that did not respond. */
   readonly missing: readonly string[];
@@ -84,7 +86,7 @@ export interface Timers {
   /** The selected instances without a final report. */
   readonly active: ReadonlyMap<string, Tracked>;
   readonly silent: ReadonlySet<string>;
-  /** Selected instances that have been failing since before their candidate. They are not `active`: neither awaited nor blamed. */
+  /** Selected instances that have been failing since before their candidate, or shut down before it came. They are not `active`: neither awaited nor blamed. */
   readonly excused: ReadonlySet<string>;
   /** The rollout's sequence, and when that last changed or an instance was last seen switching. */
   readonly progress: { readonly sequence: number; readonly atMs: number };

@@ -10,7 +10,7 @@ export interface Service {
   stage: number;
   /** Selected, without a final report, and not excused. */
   readonly active: InstanceRow[];
-  /** Selected, and failing since before that. */
+  /** Selected, and failing since before that, or gone before the candidate came. */
   excused: number;
   /** Connected, down, and not `active`. They count against `maxUnavailable`. */
   readonly down: Connected[];
@@ -33,12 +33,16 @@ export function hasServices({ maxUnavailable }: Plan): boolean {
 
 /** @param before the earlier result, which lasts while an instance is disconnected or its check goes on failing */
 export function excusedOf(
-  { instances, connected, reports }: Pick<Observation, 'instances' | 'connected' | 'reports'>,
+  { instances, connected, reports, departed = [] }: Pick<Observation, 'instances' | 'connected' | 'reports' | 'departed'>,
   before: ReadonlySet<string> = new Set(),
 ): ReadonlySet<string> {
   const failing = connected.filter(({ condition }) => condition?.state === 'failing').map(({ instance }) => instance);
   const unchanged = [...before].filter((id) => !reports.has(id) || reports.get(id)?.failure !== undefined);
-  return new Set([...failing, ...unchanged].filter((id) => instances.get(id)?.status === null && reports.get(id)?.status !== 'accepted'));
+  // An instance can report that it has left only once it knows of the candidate.
+  const unaware = departed.filter((id) => !reports.has(id));
+  return new Set(
+    [...failing, ...unaware, ...unchanged].filter((id) => instances.get(id)?.status === null && reports.get(id)?.status !== 'accepted'),
+  );
 }
 
 export function tally(

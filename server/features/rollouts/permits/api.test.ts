@@ -184,3 +184,41 @@ test('an instance on last known good values is listed and counted until it has r
   await report({});
   expect((await restarts(bed)).instances).toEqual([]);
 });
+
+test('an instance that shuts down just as it is selected is replaced, and its silence is not blamed on the candidate', async () => {
+  const bed = await prepared();
+  const first = await bed.connect(undefined, { 'x-confman-process': 'process-1', 'x-confman-traits': 'canary' });
+  const second = await bed.connect(undefined, { 'x-confman-traits': 'none' });
+  await bed.start();
+  await bed.until({ instances: [{ name: first }] });
+  await say(bed, 'process-1', 'stopped', { part: {} });
+  bed.streams.get(first)?.close();
+  bed.streams.delete(first);
+  await bed.until({ state: 'running', instances: expect.arrayContaining([expect.objectContaining({ name: second })]) as unknown });
+});
+
+test.each([
+  ['b', 0],
+  ['a', 1],
+])('after a write, the rollout of "a" leaves the hold on "%s" listed %i times', async (key, count) => {
+  const bed = await prepared(PACED);
+  const { n } = bed;
+  const part = { keys: [key] };
+  await expect.poll(async () => say(bed, 'instance-1', 'requested', { part }), { timeout: 20_000 }).toBe('granted');
+  await say(bed, 'instance-1', 'failed', { part, failure: CRASH });
+  await bed.connect();
+  await bed.start();
+  const tried = { part: { candidate: (await bed.show()).id }, values: 'candidate' };
+  for (const status of ['switching', 'healthy']) await say(bed, 'instance-2', status, tried);
+  await n.bed.api.put(`${n.path}/config/b`, { value: 'fixed' });
+  // Each call lets half a second pass.
+  for (let calls = 0; calls < 30; calls++) await bed.until({ state: 'running' }, 'accepted');
+  await vi.waitFor(
+    async () => {
+      await bed.until({ state: 'running' }, 'accepted');
+      expect((await restarts(bed)).holds).toHaveLength(count);
+    },
+    { timeout: 20_000, interval: 20 },
+  );
+  await n.bed.api.post(`${n.path}/restarts/release`, {});
+});

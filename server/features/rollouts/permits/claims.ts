@@ -23,7 +23,11 @@ async function planOf({ rules, selections }: Sources, namespace: string, id: str
   return isLeft && head.immediate === true ? null : head.plan;
 }
 
-async function claimOf(sources: Sources, { namespace, keys, candidate, leaves }: NamespaceSwitch): Promise<readonly Claim[]> {
+async function claimOf(
+  sources: Sources,
+  { namespace, keys, candidate, leaves }: NamespaceSwitch,
+  status: Ask['status'],
+): Promise<readonly Claim[]> {
   const ofRollout = async (id: string, kind: Claim['kind']): Promise<readonly Claim[]> => {
     const plan = await planOf(sources, namespace, id, kind === 'rollback');
     return plan?.maxUnavailable === undefined ? [] : [{ namespace, kind, max: plan.maxUnavailable, timeoutMs: planMs(plan.timeout) }];
@@ -33,7 +37,8 @@ async function claimOf(sources: Sources, { namespace, keys, candidate, leaves }:
   const max = keys === undefined ? null : writeLimit(sources, namespace, keys);
   // An immediate rollback does not wait for a write that comes with it.
   if (max === null || rollback?.length === 0) return rollback ?? [];
-  return [{ namespace, kind: 'write', max, timeoutMs: planMs(sources.rules.rollout(namespace, keys).plan.timeout) }];
+  const timeoutMs = planMs(sources.rules.rollout(namespace, keys).plan.timeout);
+  return [{ namespace, kind: 'write', max, timeoutMs, keys: status === 'switching' || status === 'failed' ? keys : undefined }];
 }
 
 /** Empty if the switch is not paced. Nothing is while a node of an earlier release could be the coordinator. */
@@ -41,7 +46,7 @@ export async function claimsOf(sources: Sources, parts: readonly NamespaceSwitch
   if (sources.engine.view(CLUSTER_GROUP).level < SERVICES_LEVEL) return [];
   // An instance that is down counts under every limit, and needs none of its own.
   if (isAvailability(status)) return parts.map(({ namespace }) => ({ namespace, kind: 'unchanged', max: 1, timeoutMs: 0 }));
-  const claims = await Promise.all(parts.map(async (part) => claimOf(sources, part)));
+  const claims = await Promise.all(parts.map(async (part) => claimOf(sources, part, status)));
   const [first] = claims.flat();
   return first === undefined ? [] : parts.map(({ namespace }, at) => claims[at]?.[0] ?? { ...first, namespace, kind: 'unchanged' });
 }

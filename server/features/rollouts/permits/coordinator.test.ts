@@ -222,3 +222,11 @@ test('a start from before the candidate does not vouch for the return from it', 
   fleet.say([0], 'failed', { values: 'new', claims: [claim('rollback')] });
   expect(fleet.causes).toEqual(['web-0 failed']);
 });
+
+test('the return from a candidate does not end the hold of a write, whose failure may take longer than a first check', () => {
+  const fleet = new Fleet('write', 4);
+  fleet.say([0], 'failed');
+  fleet.say([0], 'switching', { values: 'candidate', claims: [claim('candidate')] });
+  for (const status of ['switching', 'healthy'] as const) fleet.say([0], status, { values: 'new', claims: [claim('rollback')] });
+  expect(fleet.coordinator.holds).toMatchObject([{ outcome: null }]);
+});

@@ -290,14 +290,14 @@ export class Coordinator {
   #blame({ instance, name, callerId, service, values, claims, failure }: Ask, cause: HoldCause): void {
     if (claims.some(({ kind }) => kind === 'candidate')) return;
     const wasFailing = this.#tickets.get(instance)?.wasFailing === true;
-    for (const { namespace, kind } of claims) {
+    for (const { namespace, kind, keys = [] } of claims) {
       const pool = this.#pools.get(`${namespace}\n${service}`);
       // A rollback repairs something, so it stops only if no instance has returned in good health. One that was failing before proves nothing.
       const goesOn =
         kind === 'rollback' && (wasFailing || pool?.proven.has(values) === true || (pool?.queue.size === 0 && this.#nowMs >= this.#openMs));
       if (goesOn || kind === 'candidate' || kind === 'unchanged') continue;
       const before = this.holds.length;
-      this.#holds.add({ namespace, service, values, kind, instance, name, callerId, cause, failure: failure ?? null }, this.#nowMs);
+      this.#holds.add({ namespace, service, values, kind, instance, name, callerId, cause, failure: failure ?? null }, keys, this.#nowMs);
       pool?.proven.delete(values);
       if (pool !== undefined && this.holds.length > before) this.#review(pool);
     }

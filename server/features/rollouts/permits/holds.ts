@@ -11,6 +11,8 @@ export interface KnownHold {
   readonly hold: NewHold;
   /** Null until it is in the replicated state. It is enforced from the start. */
   stored: Hold | null;
+  /** The keys that the failed switch has changed; empty if they are unknown, as to a new coordinator. */
+  readonly keys: readonly string[];
   /** When an instance was last held back by it, or else when it became known. */
   usedMs: number;
   /** When a candidate, or the return from one, last kept an instance from asking for its values. A new coordinator has to assume that. */
@@ -34,10 +36,10 @@ export class Holds {
     return claims.flatMap(({ namespace }) => digests.flatMap((values) => this.#known.get(keyOf(namespace, { service, values })) ?? []));
   }
 
-  add(hold: NewHold, nowMs: number): void {
+  add(hold: NewHold, keys: readonly string[], nowMs: number): void {
     const key = keyOf(hold.namespace, hold);
     if (this.#known.has(key) || this.all.filter((one) => one.hold.callerId === hold.callerId).length >= PER_CALLER_MAX) return;
-    this.#known.set(key, { hold, stored: null, usedMs: nowMs, coveredMs: null, outcome: null });
+    this.#known.set(key, { hold, keys, stored: null, usedMs: nowMs, coveredMs: null, outcome: null });
   }
 
   /** Takes over the replicated holds. @returns whether any has begun or ended */
@@ -47,7 +49,7 @@ export class Holds {
     for (const [key] of ended) this.#known.delete(key);
     const before = this.#known.size;
     for (const [key, row] of stored)
-      this.#known.set(key, { usedMs: nowMs, coveredMs: nowMs, outcome: null, ...this.#known.get(key), hold: row, stored: row });
+      this.#known.set(key, { keys: [], usedMs: nowMs, coveredMs: nowMs, outcome: null, ...this.#known.get(key), hold: row, stored: row });
     return ended.length > 0 || this.#known.size > before;
   }
 
@@ -66,7 +68,9 @@ export class Holds {
       const { hold } = known;
       const claim = hold.service === service ? claims.find(({ namespace }) => namespace === hold.namespace) : undefined;
       if (claim === undefined) continue;
-      if (hold.values === values && (hold.instance === instance || hold.kind === 'rollback')) known.outcome = 'recovered';
+      // Only the switch that has failed can take that back. A return from a candidate starts anew, and passes until the failure shows again.
+      const recovers = hold.kind === 'rollback' || (hold.instance === instance && claim.kind === 'write');
+      if (hold.values === values && recovers) known.outcome = 'recovered';
       else if (hold.values !== values && claim.kind === 'write') known.outcome ??= 'replaced';
     }
   }

@@ -165,11 +165,14 @@ export class PermitJob {
 
   /** Whether a rollback may yet uncover the held values. Instances that run a candidate in their place do not ask for them. */
   async #isCovered(known: KnownHold, nowMs: number): Promise<boolean> {
-    const { hold, coveredMs } = known;
+    const { hold, keys, coveredMs } = known;
     if (coveredMs === null || hold.kind !== 'write' || writeLimit(this.#parts, hold.namespace) === null) return false;
     const selection = await this.#parts.selections.latest(hold.namespace);
     const state = selection?.rollout?.head.state;
-    if (selection !== null && !isActive(state)) return state === 'rolled-back' && nowMs - coveredMs < UNUSED_MS;
+    const isRecent = nowMs - coveredMs < UNUSED_MS;
+    if (selection !== null && !isActive(state)) return state === 'rolled-back' && isRecent;
+    // A candidate of other keys covers nothing, but its predecessor may have.
+    if (keys.length > 0 && selection?.rollout?.changes.every(({ key }) => !keys.includes(key)) === true) return isRecent;
     known.coveredMs = nowMs;
     return true;
   }

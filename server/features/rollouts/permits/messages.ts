@@ -20,6 +20,8 @@ export interface Claim {
   readonly max: MaxUnavailable;
   /** Time that it has to become healthy. */
   readonly timeoutMs: number;
+  /** The written keys, in requests that can lead to a hold. */
+  readonly keys?: readonly string[] | undefined;
 }
 
 /** One request of an instance, with the limits that its node has found for it. */
