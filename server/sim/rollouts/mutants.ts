@@ -75,7 +75,7 @@ export const MUTANTS: readonly FleetMutant[] = [
   {
     name: 'a shutdown during a start that rejects the candidate',
     file: 'lib/client/instance/shutdown.ts',
-    find: 'const isStarting = ',
+    find: 'const isStarting = state.isLoading || ',
     put: 'const isStarting = current.candidate === undefined && ',
     alarm: /^blame: v/,
     seed: 5385,

@@ -1,6 +1,6 @@
 /** Checks the promises about programs whenever one of them, or the replicated state, changes. The guide lists the same conditions. */
 import { unavailableLimit } from '../../../lib/contract/instances.ts';
-import { HEALTH_FAILURES_MAX, REPORT_MS, type RolloutCause, SILENT_MS } from '../../../lib/contract/rollouts.ts';
+import { HEALTH_FAILURES_MAX, REPORT_MS, type RolloutCause, SILENT_MS, planMs } from '../../../lib/contract/rollouts.ts';
 import type { HoldRow } from '../../state/types.ts';
 import type { Deployment } from './deployment.ts';
 import type { History, Rollout } from './history.ts';
@@ -199,7 +199,8 @@ export class Promises {
     const size = this.#sizeSince(service, Math.min(...(rollout?.selectedMs.values() ?? [])) - SILENT_MS);
     const tested = this.#tested(value);
     const endMs = rollout?.firstStageEndMs ?? Infinity;
-    if (tested.some(({ hungMs }) => hungMs <= endMs && hungMs > endMs - HANG_MS)) this.#late.add(value);
+    const hasBaked = ({ name }: Pod): boolean => endMs - (rollout?.selectedMs.get(name) ?? Infinity) >= planMs(scenario.plan.bake);
+    if (tested.some(({ hungMs, pod }) => hungMs <= endMs && hungMs > endMs - HANG_MS && hasBaked(pod))) this.#late.add(value);
     if (this.#late.has(value) || (endMs < Infinity && this.#sharesName(service))) return;
     if (tested.length > Math.ceil(((scenario.plan.stages[0] ?? 0) * size) / 100))
       kernel().fail(`containment: ${value} has reached ${namesOf(tested)} of ${size} instances`);

@@ -13,6 +13,9 @@ const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
   'a pause names an instance that keeps being killed': [626, 1590, 1854, 3503],
   'an instance is listed between two requests for its permit': [2752],
   'an instance that starts ends the hold of a rollback in its source': [700_254],
+  'the return from a candidate ends no hold of a write': [800_793, 900_900, 900_907, 901_121, 901_932],
+  'a restart for a write beneath a candidate is not blamed on it': [700_130, 803_540],
+  'an instance that never served with a candidate, or never got it, does not reject it': [803_622, 900_568, 900_869],
   'the checks keep to the conditions of the guide': [1946, 2217, 2330, 2341, 2392, 2468, 2796, 2846],
 };
 
@@ -72,6 +75,20 @@ test('a new leader does not blame a candidate for the death of an instance that 
   } as const;
   const { alarm, seen } = await (await loadFleet()).simulate(scenarioOf(steps));
   expect([alarm, seen]).toEqual([null, expect.arrayContaining(['published'])]);
+});
+
+test('the checks notice a skipped bake, also if the value hangs just before the next stage', async () => {
+  const harm = { service: 'web', effect: 'hang', afterMs: 3000, pod: null } as const;
+  const scenario = scenarioOf({ 0: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v1', harm } }, { size: 8 });
+  const roomy = { ...scenario, plan: { ...scenario.plan, maxUnavailable: 2 } };
+  const mutant = {
+    name: 'a short bake',
+    file: 'server/features/rollouts/decide.ts',
+    find: 'nowMs + planMs(head.plan.bake)',
+    put: 'nowMs + 1000',
+  };
+  expect((await (await loadFleet(mutant)).simulate(roomy)).alarm?.message).toMatch(/^containment: v1 has reached/);
+  expect((await (await loadFleet()).simulate(roomy)).alarm).toBeNull();
 });
 
 test.each(MUTANTS)('the checks notice $name', async (mutant) => {
