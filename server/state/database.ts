@@ -121,6 +121,8 @@ export function connectIndex(
 ): { readonly sqlite: Connection['sqlite']; readonly mark: number } {
   const sqlite = new Database(path);
   try {
+    // Returns freed pages to the file system. It takes effect only as the first setting of a new file.
+    sqlite.pragma('auto_vacuum = FULL');
     for (const pragma of ['journal_mode = WAL', `synchronous = ${synchronous}`, 'cache_size = -8192', 'temp_store = MEMORY'])
       sqlite.pragma(pragma);
     // The index has automatic checkpoints, at 4 MiB.

@@ -1,3 +1,5 @@
+import { createHash } from 'node:crypto';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { Database } from '../../sqlite/driver.ts';
@@ -99,6 +101,52 @@ describe('the index beside a state', () => {
       const { rows } = reader.read({ type: 'audit', ...ALL_AUDIT }).data;
       expect(events.get()).toBe(rows.length);
       expect(before).toBeGreaterThan(rows.length);
+      index.close();
+    });
+  });
+
+  test('stays within a multiple of the current values, although revisions expire before it sees their successors', () => {
+    withIndex((h, reader, path) => {
+      const noise = (seed: string): string => createHash('shake128', { outputLength: 300 }).update(seed).digest('base64');
+      const keys = Array.from({ length: 200 }, (_, at) => `k${at}`);
+      const index = new Database(`${path}-find`);
+      const count = (table: string): unknown => index.prepare(`SELECT count(*) FROM ${table}_docsize`).pluck().get();
+      const fileBytes = (): number => {
+        index.pragma('wal_checkpoint(TRUNCATE)');
+        return statSync(`${path}-find`).size;
+      };
+      const expireAll = (): void => {
+        h.log.ms += 1000;
+        h.run({ ...EXPIRE_NOTHING, revisionsPerKey: 1, auditBeforeMs: h.log.ms });
+      };
+      const sizes: number[] = [];
+      // The index is never idle: each of its portions finds new rows.
+      for (let round = 0; round < 16; round += 1) {
+        h.run(
+          write(
+            'a',
+            keys.map((key) => put(key, noise(`${round} ${key}`))),
+          ),
+        );
+        expireAll();
+        h.run(write('a', [put('last', String(round))]));
+        reader.advanceIndex(500);
+        sizes.push(fileBytes());
+      }
+      expect(Math.max(...sizes)).toBeLessThan(15 * keys.length * 400);
+      expect(count('events')).toBeLessThan(10);
+      expect(found(reader, noise('15 k7').slice(0, 20))).toEqual(['a k7']);
+
+      h.run(
+        write(
+          'a',
+          keys.map((key) => del(key)),
+        ),
+      );
+      expireAll();
+      for (let portion = 0; portion < 10; portion += 1) reader.advanceIndex(500);
+      expect([count('texts'), found(reader, 'last')]).toEqual([1, ['a last']]);
+      expect(fileBytes()).toBeLessThan(Math.max(...sizes) / 4);
       index.close();
     });
   });

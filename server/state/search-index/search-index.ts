@@ -13,6 +13,8 @@ const OVERLAP_LENGTH = 512;
 const PIECES_MAX = 512;
 /** Most trigrams in one question, of three characters each. More would hardly make it narrower. */
 const TRIGRAMS_MAX = 12;
+/** Fewest texts that one portion of a sweep checks. */
+const SWEEP_MIN = 100;
 
 const CREATE = `
   CREATE TABLE IF NOT EXISTS seen (id INTEGER PRIMARY KEY CHECK (id = 1), revision INTEGER NOT NULL, event INTEGER NOT NULL) STRICT;
@@ -103,6 +105,13 @@ export class SearchIndex {
   readonly #note: Statement;
   readonly #newest: Statement;
   readonly #oldestEvent: Statement;
+  readonly #indexedBelow: Statement;
+  readonly #missing: Statement;
+  readonly #stateVersion: Statement;
+  /** Revision below which the running sweep continues; 0 between two sweeps. */
+  #sweepBelow = 0;
+  /** SQLite's count of the state's changes when the last sweep began. */
+  #sweptVersion: unknown = null;
   /** Id below which the index has no events. */
   #forgottenBelow = 0;
   /** Id up to which revisions are in the index. */
@@ -127,6 +136,11 @@ export class SearchIndex {
     );
     this.#newest = state.sqlite.prepare('SELECT max(id) FROM revisions').pluck();
     this.#oldestEvent = state.sqlite.prepare('SELECT min(id) FROM audit').pluck();
+    this.#missing = state.sqlite.prepare('SELECT value FROM json_each(?) WHERE value NOT IN (SELECT id FROM revisions)').pluck();
+    this.#stateVersion = state.sqlite.prepare('PRAGMA data_version').pluck();
+    this.#indexedBelow = index
+      .prepare(`SELECT id / ${PIECES_MAX} FROM texts_docsize WHERE id < ? AND id % ${PIECES_MAX} = 0 ORDER BY id DESC LIMIT ?`)
+      .pluck();
     this.#putText = index.prepare('INSERT INTO texts (rowid, text) VALUES (?, ?)');
     this.#dropText = index.prepare('DELETE FROM texts WHERE rowid >= ? AND rowid < ?');
     this.#putEvent = index.prepare('INSERT INTO events (rowid, words) VALUES (?, ?)');
@@ -139,7 +153,7 @@ export class SearchIndex {
   }
 
   /**
-   * Indexes the next rows of the state, and removes events that have expired.
+   * Indexes the next rows of the state, and removes those that the state no longer has.
    *
    * @param rows most rows of each kind
    * @param isOver asked after each row. Once it says so, nothing more is begun
@@ -150,7 +164,10 @@ export class SearchIndex {
       const seenRevision = this.#takeRevisions(rows, isOver);
       const isNew = seenEvent !== this.seenEvent || seenRevision !== this.seenRevision;
       if (isNew) this.#note.run(seenRevision, seenEvent);
-      return [seenEvent, seenRevision, isNew || this.#forget(rows)] as const;
+      // Checking twice as many texts as were added keeps up with any rate of writes.
+      const hasSwept = this.#sweep(seenRevision, SWEEP_MIN + 2 * Math.min(rows, seenRevision - this.seenRevision));
+      const hasForgotten = this.#forget(rows);
+      return [seenEvent, seenRevision, isNew || hasSwept || hasForgotten] as const;
     })();
     this.seenEvent = event;
     this.seenRevision = revision;
@@ -179,8 +196,31 @@ export class SearchIndex {
       if (isOver()) break;
     }
     // A deletion makes FTS5 write its pending rows as a segment, so deletions between the inserts would cost a segment each.
-    for (const id of superseded) this.#dropText.run(...rowidRange(id * PIECES_MAX, (id + 1) * PIECES_MAX));
+    this.#drop(superseded);
     return seen;
+  }
+
+  /**
+   * Removes the texts of revisions that left the state before the index saw a successor: they expired, were purged, or moved to another
+   * group. A sweep goes from the newest text to the oldest, and another begins once the state has changed.
+   *
+   * @returns whether any was removed
+   */
+  #sweep(seenRevision: number, rows: number): boolean {
+    if (this.#sweepBelow === 0) {
+      const version: unknown = this.#stateVersion.get();
+      if (version === this.#sweptVersion) return false;
+      [this.#sweptVersion, this.#sweepBelow] = [version, seenRevision + 1];
+    }
+    const ids = this.#indexedBelow.all(this.#sweepBelow * PIECES_MAX, rows) as readonly number[];
+    this.#sweepBelow = ids[rows - 1] ?? 0;
+    const missing = this.#missing.all(JSON.stringify(ids)) as readonly number[];
+    this.#drop(missing);
+    return missing.length > 0;
+  }
+
+  #drop(revisions: readonly number[]): void {
+    for (const id of revisions) this.#dropText.run(...rowidRange(id * PIECES_MAX, (id + 1) * PIECES_MAX));
   }
 
   /** Removes events that the state no longer has. @returns whether there may be more of them */
