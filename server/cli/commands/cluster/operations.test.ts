@@ -63,6 +63,18 @@ test('backup --keep deletes only older backups of the same cluster, and only aft
   ).toEqual([...foreign, older, basename(file)].toSorted());
 });
 
+test('backup removes what a killed download has left before it needs the space, and so also if it fails', async () => {
+  const left = ['.confman-backup.ba9876543210.part', '.nightly.ba9876543210.part', '.other.ba9876543210.part'];
+  for (const name of left) {
+    writeFileSync(join(bed.cwd, name), '');
+    utimesSync(join(bed.cwd, name), 1, 1);
+  }
+  api.intercept = () => problem('forbidden');
+  for (const args of [['.', '--keep', '1'], ['nightly']]) expect((await confman('backup', ...args)).code).toBe(6);
+  api.intercept = () => null;
+  expect(readdirSync(bed.cwd).filter((name) => left.includes(name))).toEqual(left.slice(2));
+});
+
 test('verify-backup needs no cluster, and detects a flipped bit and a truncated file', async () => {
   await confman('backup', 'good');
   const bytes = readFileSync(join(bed.cwd, 'good'));

@@ -1,6 +1,5 @@
 import { closeSync, createReadStream, existsSync, fsyncSync, openSync, rmSync, statSync, writeSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
-import { randomBytes } from 'node:crypto';
+import { basename, join, resolve } from 'node:path';
 import { BackupReader, type BackupHeader } from '../../../../backup/format.ts';
 import { renameDurable } from '../../../../disk/durable.ts';
 import { flagOption, numberArgument, textOption } from '../../../arguments.ts';
@@ -10,7 +9,7 @@ import { streamClient } from '../../../named-node.ts';
 import { print } from '../../../print.ts';
 import { printable } from '../../../text-table.ts';
 import { Progress } from '../../../progress.ts';
-import { PENDING_NAME, prune, scheduledName } from './retention.ts';
+import { partialPath, PENDING_NAME, prune, removeAbandoned, scheduledName } from './retention.ts';
 import { withClient } from '../../../with-client.ts';
 import type { BackupDownload } from '../../../../../lib/client/backup.ts';
 import type { ReadOptions } from '../../../../../lib/client/types.ts';
@@ -30,6 +29,8 @@ export async function backup(run: Run, [file = '']: readonly string[]): Promise<
   if (keep === null && isDirectory) throw new UsageError(`${file} is a directory: name a file, or use --keep N to keep N backups in it`);
   if (keep === null && !flagOption(run, 'force') && existsSync(path))
     throw new UsageError(`${file} exists: name a new file, or use --force`);
+  const pending = keep === null ? path : join(path, PENDING_NAME);
+  removeAbandoned(pending);
   await withClient(run, async (connection) => {
     const { read, output } = connection;
     const client = await streamClient(run, connection);
@@ -38,7 +39,11 @@ export async function backup(run: Run, [file = '']: readonly string[]): Promise<
     const now = new Date();
     const nameOf = (header: BackupHeader): string => (keep === null ? file : join(file, scheduledName(header, now)));
     const targetOf = (header: BackupHeader): string => resolve(run.io.cwd, nameOf(header));
-    const header = await save(run.io, download, keep === null ? path : join(path, PENDING_NAME), targetOf);
+    const header = await save(run.io, download, pending, targetOf).catch((error: unknown) => {
+      if (keep === null || !/^(?:ENOSPC|EDQUOT)$/.test((error as NodeJS.ErrnoException).code ?? '')) throw error;
+      const advice = `it needs room for ${keep + 1} backups. Enlarge it, or delete the oldest backups and lower --keep`;
+      throw new Error(`${file} is full, and no backup was saved or deleted: ${advice}`, { cause: error });
+    });
     await warnOfKeys(run.io, download);
     // Older backups may be the only ones that can be restored.
     const { deleted = [], future = [] } =
@@ -122,7 +127,7 @@ async function save(
   beside: string,
   targetOf: (header: BackupHeader) => string,
 ): Promise<BackupHeader> {
-  const side = join(dirname(beside), `.${basename(beside)}.${randomBytes(6).toString('hex')}.part`);
+  const side = partialPath(beside);
   // The backup contains hashes of keys, so only the owner may read it.
   const fd = openSync(side, 'wx', 0o600);
   let target: string | null = null;

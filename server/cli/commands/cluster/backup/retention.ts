@@ -1,12 +1,13 @@
 /** Names and retention of the files that `backup --keep` writes into a directory. */
+import { randomBytes } from 'node:crypto';
 import { readdirSync, rmSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { BackupHeader } from '../../../../backup/format.ts';
 
 const SCHEDULED = /^(\w+)-\d{8}T\d{9}Z\.confman-backup$/;
 /** Name that a download has in the directory until its header is known. */
 export const PENDING_NAME = 'confman-backup';
-const PARTIAL = /^\.confman-backup\.[0-9a-f]{12}\.part$/;
+const PARTIAL = /^\.(.+)\.[0-9a-f]{12}\.part$/;
 /** Time without a write after which a partial file belongs to a process that was killed. */
 const PARTIAL_MS_MAX = 3_600_000;
 
@@ -22,15 +23,31 @@ export function scheduledName({ clusterId }: BackupHeader, now: Date): string {
  * @returns the names of the deleted backups, and of those that are dated after `saved`. A clock was wrong then, so they do not count
  */
 export function prune(directory: string, saved: string, keep: number): Readonly<Record<'deleted' | 'future', readonly string[]>> {
-  const names = readdirSync(directory);
   const cluster = SCHEDULED.exec(saved)?.[1] ?? '';
-  const own = names.filter((name) => SCHEDULED.exec(name)?.[1] === cluster).toSorted();
+  const own = readdirSync(directory)
+    .filter((name) => SCHEDULED.exec(name)?.[1] === cluster)
+    .toSorted();
   const expired = own
     .filter((name) => name < saved)
     .toReversed()
     .slice(keep - 1);
-  const idleMs = (name: string): number => Date.now() - (statSync(join(directory, name), { throwIfNoEntry: false })?.mtimeMs ?? 0);
-  const abandoned = names.filter((name) => PARTIAL.test(name) && idleMs(name) > PARTIAL_MS_MAX);
-  for (const name of [...expired, ...abandoned]) rmSync(join(directory, name), { force: true });
+  for (const name of expired) rmSync(join(directory, name), { force: true });
   return { deleted: expired, future: own.filter((name) => name > saved) };
+}
+
+/** Path of a new hidden file, in which the download for `path` stays until it is complete. */
+export function partialPath(path: string): string {
+  return join(dirname(path), `.${basename(path)}.${randomBytes(6).toString('hex')}.part`);
+}
+
+/** Removes what killed downloads for `path` have left. It comes before a download, which they could otherwise keep from ever fitting. */
+export function removeAbandoned(path: string): void {
+  try {
+    for (const name of readdirSync(dirname(path)).filter((one) => PARTIAL.exec(one)?.[1] === basename(path))) {
+      const file = join(dirname(path), name);
+      if (Date.now() - statSync(file).mtimeMs > PARTIAL_MS_MAX) rmSync(file);
+    }
+  } catch {
+    // A backup may still succeed, for example into a directory that may not be listed.
+  }
 }
