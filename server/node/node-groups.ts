@@ -4,7 +4,7 @@ import type { ReplicaView } from './node-services.ts';
 import type { Proposal } from './proposal-queue.ts';
 
 /** Reason why committed entries wait: a user of the laboratory wants it, or the rest of a checkpoint is being copied. */
-export type HoldReason = 'lab' | 'checkpoint';
+export type HoldReason = 'lab' | 'checkpoint' | 'disk';
 
 /** Control over applying the committed entries of one group. */
 export interface Applying {

@@ -65,6 +65,9 @@ const RETRY_MS = 1000;
 /** Interval between two checkpoints while the disk is short. An idle state gets them too: a reader or follower may have held its logs. */
 const SHORT_INTERVAL_MS = 1000;
 
+/** Multiple of `walBytes` at which a write-ahead log stops growing while the disk is short. */
+const SHORT_WAL_FACTOR = 4;
+
 export interface CheckpointerOptions {
   readonly limits?: CheckpointLimits | undefined;
   /** Copies pages on another thread. Without it the consensus thread copies all of them. */
@@ -108,6 +111,8 @@ export class Checkpointer {
   readonly #limits: CheckpointLimits;
   readonly #ahead = new Map<string, Ahead>();
   readonly #last = new Map<string, Last>();
+  /** Groups whose committed entries wait for disk space. */
+  readonly #waiting = new Set<string>();
   #completed = 0;
 
   constructor(options: CheckpointerOptions) {
@@ -122,11 +127,13 @@ export class Checkpointer {
   /** Forgets a closed group. */
   forget(group: string): void {
     this.#last.delete(group);
+    this.#waiting.delete(group);
   }
 
   /** Called once per tick and group. */
   run(replica: CheckpointSubject, nowMs: number): void {
     if (!replica.serving) return;
+    this.#limitWal(replica);
     const ahead = this.#ahead.get(replica.group);
     if (ahead !== undefined) return this.#watch(replica, ahead, nowMs);
     const last = this.#last.get(replica.group) ?? { ...NOTHING_YET, atMs: nowMs };
@@ -145,6 +152,17 @@ export class Checkpointer {
     const { backgroundCheckpoint } = this.#options;
     if (backgroundCheckpoint === undefined || bytes < this.#limits.aheadBytes) this.#complete(replica, nowMs);
     else void this.#backgroundCheckpoint(replica, backgroundCheckpoint, nowMs);
+  }
+
+  /**
+   * No checkpoint completes during a long read, and a follower cannot refuse writes, so its write-ahead log would fill the disk. Committed
+   * entries wait in the log instead, where they take far less space.
+   */
+  #limitWal({ group, machine, applying }: CheckpointSubject): void {
+    if (this.#options.isDiskShort?.() === true && machine.walBytes() >= SHORT_WAL_FACTOR * this.#limits.walBytes) {
+      this.#waiting.add(group);
+      applying.hold('disk', true);
+    } else if (this.#waiting.delete(group)) this.#options.resume(group, () => applying.hold('disk', false));
   }
 
   async #syncWal({ group, machine: { path } }: CheckpointSubject, last: Last, bytes: number): Promise<void> {

@@ -13,7 +13,7 @@ import { StateCorruptionError, StateFormatError } from '../../state/errors.ts';
 import { confOfMembers } from '../../state/member-info.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import type { StateIdentity } from '../../state/types.ts';
-import type { BackupSnapshotFacts, SnapshotThread } from './snapshot-thread-client.ts';
+import { type BackupSnapshotFacts, SnapshotSpaceError, type SnapshotThread } from './snapshot-thread-client.ts';
 import { readStatePointer, removeStatePointer, type StatePointer, statePath, writeStatePointer } from './state-pointer.ts';
 import type { AsideNote, FirstRows, OpenedState, OutgoingSnapshot, StagedState, StateStorage } from './state-storage.ts';
 import { must } from '../../../lib/kernel/assert.ts';
@@ -108,9 +108,13 @@ export class FileStateStorage implements StateStorage {
     writeStatePointer(this.#dir, group, { format: 1, generation, installedAt: null });
   }
 
+  #requireSpace(group: string, sizeBytes: number, side: 'sender' | 'receiver'): void {
+    if (freeBytes(this.#dir) < sizeBytes + SPARE_BYTES)
+      throw new SnapshotSpaceError(`a snapshot of group ${group} needs ${sizeBytes + SPARE_BYTES} bytes of free disk space on the ${side}`);
+  }
+
   async copy(group: string): Promise<OutgoingSnapshot> {
-    const neededBytes = (this.#live.get(group)?.machine.usedBytes() ?? 0) + SPARE_BYTES;
-    if (freeBytes(this.#dir) < neededBytes) throw new Error(`a snapshot of group ${group} needs ${neededBytes} bytes of free disk space`);
+    this.#requireSpace(group, this.#live.get(group)?.machine.usedBytes() ?? 0, 'sender');
     const side = join(this.#dir, `side-out-${group}-${randomBytes(6).toString('hex')}.db`);
     const { applied, confState } = await this.#inTurn(() => this.#copies.copy(this.livePath(group), side));
     const { size } = await stat(side);
@@ -160,7 +164,8 @@ export class FileStateStorage implements StateStorage {
     return turn;
   }
 
-  async stage(group: string, expected: LogPosition, chunks: AsyncIterable<Uint8Array>): Promise<StagedState> {
+  async stage(group: string, expected: LogPosition, chunks: AsyncIterable<Uint8Array>, sizeBytes?: number): Promise<StagedState> {
+    if (sizeBytes !== undefined) this.#requireSpace(group, sizeBytes, 'receiver');
     const path = join(this.#dir, `side-in-${group}-${randomBytes(6).toString('hex')}.db`);
     try {
       const file = await open(path, 'wx', 0o600);

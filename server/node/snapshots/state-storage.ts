@@ -70,9 +70,10 @@ export interface StateStorage {
   /**
    * Receives a copy from another node and verifies it. Its bytes are durable when this resolves.
    *
-   * @throws if the copy is damaged, or its position differs from `expected`
+   * @param sizeBytes size of the copy, if it is known beforehand
+   * @throws if the copy does not fit on the disk or is damaged, or its position differs from `expected`
    */
-  stage(group: string, expected: LogPosition, chunks: AsyncIterable<Uint8Array>): Promise<StagedState>;
+  stage(group: string, expected: LogPosition, chunks: AsyncIterable<Uint8Array>, sizeBytes?: number): Promise<StagedState>;
   /**
    * Puts a staged copy in force, atomically and durably, in place of `old`, which is closed.
    *

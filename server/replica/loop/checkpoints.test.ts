@@ -199,6 +199,19 @@ describe('the log behind a checkpoint', () => {
     expect(baseWith({ match: 90 }, { match: 12 })).toBe(26);
   });
 
+  test('is bounded in bytes during a snapshot too while the disk is short', async () => {
+    const log = await logTo(10);
+    const data = new Uint8Array(2 ** 20);
+    for (const entry of entriesOf(2, 11, 90)) await appendDurably(log, { group: 'default', entries: [{ ...entry, data }] });
+    const cutter = new LogCompactor(log, { ...limits, followerEntriesMax: 1000 }, CONTACT_MS);
+    for (const follower of [{ state: 'snapshot', pendingSnapshot: 10 }, { match: 10 }] as const) {
+      const replica = replicaAt(2, 90, [follower]);
+      cutter.listen(replica, 0);
+      cutter.cut(replica, 90, 0, 'disk-short');
+      expect(log.group('default').base().index).toBe(26);
+    }
+  });
+
   test('is kept by a new leader for all, until it can know who is there', async () => {
     const log = await logTo(50);
     checkpointer(log).run(replicaAt(2, 50, [{ match: 20, recentActive: false }]), 0);

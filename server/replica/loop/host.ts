@@ -40,8 +40,6 @@ import type { ScrubbedLog } from '../../node/snapshots/scrubber.ts';
 
 /** Number of election timeouts without contact after which no log is kept for a follower. */
 const CONTACT_TIMEOUTS = 3;
-/** Tail of the log while the disk is short. A follower that restarts must not need a snapshot, for which there may be no room. */
-const SHORT_TAIL_BYTES = 4 * 1024 * 1024;
 /** Heartbeats per election timeout in idle groups. Busy groups send one at every tick. */
 const QUIET_BEATS = 3;
 
@@ -151,7 +149,7 @@ export class ReplicaHost implements NodeGroups {
       const replica = this.#replicas.get(group);
       if (replica === undefined) return;
       if (options.isDiskShort?.() !== true) return this.#cutter.cut(replica, index, nowMs);
-      this.#cutter.cut(replica, index, nowMs, SHORT_TAIL_BYTES);
+      this.#cutter.cut(replica, index, nowMs, 'disk-short');
       this.#disk.trim();
     };
     this.#checkpointer = new Checkpointer({ ...options, limits, completed, resume });
@@ -202,7 +200,7 @@ export class ReplicaHost implements NodeGroups {
     dropThrough: (group, index) => {
       const { log, runtime } = this.#options;
       const replica = this.#replicas.get(group);
-      if (replica?.serving === true) this.#cutter.cut(replica, index, runtime.nowMs(), 0);
+      if (replica?.serving === true) this.#cutter.cut(replica, index, runtime.nowMs(), 'scrub');
       return Promise.resolve(log.group(group).base().index >= index ? null : `a follower of group ${group} to catch up`);
     },
     erase: () => this.#disk.scrub(),

@@ -17,6 +17,9 @@ const BYTES = { perEntry: 1024, min: 64 * 1024 * 1024 };
 
 const bytesFor = (entries: number): number => Math.max(BYTES.min, entries * BYTES.perEntry);
 
+/** Tail while the disk is short. It saves a follower that restarts from a snapshot, for which there may be no room. */
+const SHORT_TAIL_BYTES = 4 * 1024 * 1024;
+
 interface Follower {
   heardMs: number;
   /** Entries that were written while its snapshot was sent; 0 once it has caught up. */
@@ -75,12 +78,13 @@ export class LogCompactor {
 
   /**
    * @param durable applied index of the checkpoint that has just been completed
-   * @param tailBytes the most that the tail keeps, if that is less than usual
+   * @param cause why less than usual is kept
    */
-  cut(replica: CompactedReplica, durable: number, nowMs: number, tailBytes?: number): void {
+  cut(replica: CompactedReplica, durable: number, nowMs: number, cause?: 'disk-short' | 'scrub'): void {
     const log = this.#log.group(replica.group);
     const { tailEntries, followerEntriesMax } = this.#limits;
-    const tail = tailBytes === 0 ? durable : Math.max(durable - tailEntries, log.tailStart(durable, tailBytes ?? bytesFor(tailEntries)));
+    const tailBytes = cause === 'disk-short' ? SHORT_TAIL_BYTES : bytesFor(tailEntries);
+    const tail = cause === 'scrub' ? durable : Math.max(durable - tailEntries, log.tailStart(durable, tailBytes));
     let keepFrom = tail;
     const { progress, lastIndex } = replica.status();
     for (const [id, { state, match, pendingSnapshot }] of progress ?? []) {
@@ -93,11 +97,10 @@ export class LogCompactor {
         continue;
       }
       // Its backlog may exceed the bound in bytes, and grows while the snapshot is installed. Cutting it would cause snapshots without end.
-      const needs =
-        state === 'snapshot'
-          ? pendingSnapshot
-          : Math.max(match, Math.min(log.tailStart(lastIndex, bytesFor(followerEntriesMax)), lastIndex - 2 * follower.backlog));
-      keepFrom = Math.min(keepFrom, Math.max(needs, lastIndex - followerEntriesMax));
+      const inBytes = log.tailStart(lastIndex, bytesFor(followerEntriesMax));
+      const needs = state === 'snapshot' ? pendingSnapshot : Math.max(match, Math.min(inBytes, lastIndex - 2 * follower.backlog));
+      // On a short disk that backlog would keep the leader from accepting writes, for as long as the follower takes.
+      keepFrom = Math.min(keepFrom, Math.max(needs, lastIndex - followerEntriesMax, cause === 'disk-short' ? inBytes : 0));
     }
     // An installed snapshot may be in force while its mark in the log is not durable yet. Until then the log does not belong to this state.
     const { index, term: appliedTerm } = replica.machine.applied();

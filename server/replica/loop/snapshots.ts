@@ -8,6 +8,7 @@ import { type IncomingStream, PeerReplyError, type PeerTransport } from '../../p
 import { nameOfPeer } from '../../node/peer-name.ts';
 import { packEnvelope, unpackEnvelope } from '../../node/envelope.ts';
 import type { Logger, Runtime } from '../../node/runtime.ts';
+import { SnapshotSpaceError } from '../../node/snapshots/snapshot-thread-client.ts';
 import type { StateStorage } from '../../node/snapshots/state-storage.ts';
 import type { ReplicaHost } from './host.ts';
 
@@ -133,14 +134,14 @@ function termOf(copied: number, asked: number, leads: number | null): number {
  * Receives a snapshot from another node. The core is told only when the snapshot is complete, verified and durable (rules R10, R11). A
  * broken stream leaves nothing behind.
  *
- * @throws PeerReplyError if the copy is not for this node, or differs from its description
+ * @throws PeerReplyError if the copy is not for this node, does not fit on its disk, or differs from its description
  */
 export async function receiveSnapshot(
   host: Pick<ReplicaHost, 'self' | 'replica' | 'onSnapshot'>,
   storage: StateStorage,
   stream: IncomingStream,
 ): Promise<void> {
-  const { kind, group, message } = unpackEnvelope(stream.meta).header as SnapshotStreamHeader;
+  const { kind, group, message, sizeBytes } = unpackEnvelope(stream.meta).header as SnapshotStreamHeader;
   if (kind !== 'snapshot') throw new PeerReplyError('unknown-stream', `this node knows no stream of kind ${String(kind)}`);
   if (message.to !== host.self) throw new PeerReplyError('not-me', `the snapshot is for ${message.to}, this is ${host.self}`);
   if (host.replica(group) === null) throw new PeerReplyError('no-replica', `this node has no replica of group ${group} in service`);
@@ -148,6 +149,8 @@ export async function receiveSnapshot(
     const { term, index } = message.snapshot;
     throw new PeerReplyError('of-a-later-term', `the copy is at ${term}:${index}, but was announced in term ${message.term}`);
   }
-  const staged = await storage.stage(group, message.snapshot, stream.chunks);
+  const staged = await storage.stage(group, message.snapshot, stream.chunks, sizeBytes).catch((error: unknown) => {
+    throw error instanceof SnapshotSpaceError ? new PeerReplyError('no-space', error.message) : error;
+  });
   host.onSnapshot(group, message, staged);
 }
