@@ -87,3 +87,48 @@ test('a running client says why it cannot verify a node, and recovers when its C
   await until('the program has the new value', () => /^after$/m.test(said));
   expect(said).toContain('receiving updates again');
 });
+
+test('an expired certificate or authority is in the status until its files are replaced, without a restart', async () => {
+  const authority = new TestAuthority();
+  const cluster = await RealCluster.prepare({ nodes: 2 });
+  onTestFinished(async () => cluster.stop());
+  const [n1, n2] = cluster.nodes as [NodeProcess, NodeProcess];
+  /** Writes the files of a node's settings. @returns their flags */
+  const install = (node: NodeProcess, port: 'tls' | 'peer-tls', texts: Readonly<Record<string, string>>): readonly string[] =>
+    Object.entries(texts).flatMap(([name, text]) => {
+      const file = join(cluster.folder, `${node.id}-${port}-${name}`);
+      writeFileSync(file, text, { mode: 0o600 });
+      return [`--${port}-${name}`, file];
+    });
+  const pair = (expired: boolean): Record<string, string> => {
+    const { cert, key } = authority.issue('node', { expired });
+    return { cert, key };
+  };
+  for (const node of [n1, n2]) {
+    const peer = install(node, 'peer-tls', { ...pair(false), ca: authority.ca });
+    node.spec = { ...node.spec, flags: [...node.spec.flags, ...peer, ...(node === n2 ? install(node, 'tls', pair(true)) : [])] };
+    node.start();
+  }
+  const env = { CONFMAN_ENDPOINT: n1.url, CONFMAN_KEY: cluster.adminKey, XDG_STATE_HOME: cluster.folder };
+  const follow = async (text: string, fix: () => unknown): Promise<void> => {
+    await until(`the status says: ${text}`, async () => {
+      const { code, out } = await confman(['status', '--check'], env);
+      return code !== 0 && out.includes(`${text} has expired`) && out.includes('(certificate-expired)');
+    });
+    fix();
+    await until('the cluster is healthy', async () => (await confman(['status', '--check'], env)).code === 0);
+    await until('it accepts writes', async () => (await cluster.put(n1, 'shop', 'k', text)).status < 300);
+  };
+  const restartWith = async (texts: Readonly<Record<string, string>>): Promise<void> => {
+    await n1.terminate();
+    install(n1, 'peer-tls', texts);
+    n1.start();
+  };
+
+  await follow('The tls-cert of n2', () => install(n2, 'tls', pair(false)));
+  await restartWith(pair(true));
+  await follow('The peer-tls-cert of n1', () => install(n1, 'peer-tls', pair(false)));
+  await restartWith({ ca: authority.reissue({ expired: true }) });
+  await follow('The certificate authority behind the peer-tls-cert of n1', () => install(n1, 'peer-tls', { ca: authority.reissue() }));
+  expect((await cluster.status(n1)).cluster.reasons).toEqual([]);
+});

@@ -3,17 +3,56 @@ import { X509Certificate } from 'node:crypto';
 import type { Reason } from '../../lib/contract/cluster.ts';
 import type { MetricSample } from '../engine/types.ts';
 import type { Logger } from '../node/runtime.ts';
+import type { PeerTls } from '../peers/types.ts';
 
 const WARNING_MS = 14 * 86_400_000;
 /** A short-lived certificate is renewed late, so it is worth a warning only in this last part of its life. */
 const WARNING_SHARE = 1 / 6;
 const CHECK_MS = 60_000;
 
+/** Most certificates above a node's own that are followed. Cross-signed authorities may form a cycle. */
+const CHAIN_MAX = 6;
+
+const RENEW =
+  'Replace its certificate and key files. No restart is needed. If they are replaced already, the log says why they were refused.';
+const ROTATE =
+  'Reissue it with the same key, or add a new authority to peer-tls-ca on all nodes and then renew their certificates from that. No restart is needed.';
+
+interface Validity {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+const validityOf = ({ validFrom, validTo }: X509Certificate): Validity => ({ fromMs: Date.parse(validFrom), toMs: Date.parse(validTo) });
+
+function certificatesIn(pem: string): readonly X509Certificate[] {
+  return (pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []).flatMap((one) => {
+    try {
+      return new X509Certificate(one);
+    } catch {
+      return [];
+    }
+  });
+}
+
+/** The authority above a certificate that expires first. Of several issues of one authority, the last to expire counts, as in a handshake. */
+function firstToExpire(own: X509Certificate, authorities: readonly X509Certificate[]): Validity | undefined {
+  const latestFirst = authorities.toSorted((a, b) => validityOf(b).toMs - validityOf(a).toMs);
+  const chain: Validity[] = [];
+  for (let below = own; chain.length < CHAIN_MAX;) {
+    const issuer = latestFirst.find((one) => below.issuer === one.subject && below.verify(one.publicKey));
+    if (issuer === undefined) break;
+    chain.push(validityOf(issuer));
+    below = issuer;
+  }
+  return chain.toSorted((a, b) => a.toMs - b.toMs)[0];
+}
+
 export class CertificateWatch {
   readonly #node: string;
   readonly #logger: Logger;
   /** By the setting that names their file. */
-  readonly #validities = new Map<string, { readonly fromMs: number; readonly toMs: number }>();
+  readonly #validities = new Map<string, Validity>();
   #logged: readonly string[] = [];
 
   constructor(node: string, logger: Logger) {
@@ -23,20 +62,29 @@ export class CertificateWatch {
   }
 
   use(setting: 'tls-cert' | 'peer-tls-cert', pem: string): void {
-    const { validFrom, validTo } = new X509Certificate(pem);
-    this.#validities.set(setting, { fromMs: Date.parse(validFrom), toMs: Date.parse(validTo) });
+    this.#validities.set(setting, validityOf(new X509Certificate(pem)));
     this.#log();
+  }
+
+  /** Of the authorities, only those count on which this node's certificate depends. So one that was rotated out may stay in the file. */
+  usePeer({ cert, ca }: Pick<PeerTls, 'cert' | 'ca'>): void {
+    const authority = firstToExpire(new X509Certificate(cert), [...certificatesIn(cert).slice(1), ...certificatesIn(ca)]);
+    if (authority === undefined) this.#validities.delete('peer-tls-ca');
+    else this.#validities.set('peer-tls-ca', authority);
+    this.use('peer-tls-cert', cert);
   }
 
   reasons(nowMs = Date.now()): readonly Reason[] {
     return [...this.#validities].flatMap(([setting, { fromMs, toMs }]): Reason | [] => {
       if (Number.isNaN(toMs - fromMs) || toMs - nowMs > Math.min(WARNING_MS, (toMs - fromMs) * WARNING_SHARE)) return [];
       const hasExpired = nowMs > toMs;
+      const isAuthority = setting === 'peer-tls-ca';
+      const what = isAuthority ? 'certificate authority behind the peer-tls-cert' : setting;
       return {
         code: hasExpired ? 'certificate-expired' : 'certificate-expiring',
         node: this.#node,
-        text: `The ${setting} of ${this.#node} ${hasExpired ? 'has expired' : 'expires'} on ${new Date(toMs).toISOString()}.`,
-        help: 'Replace its certificate and key files. No restart is needed. If they are replaced already, the log says why they were refused.',
+        text: `The ${what} of ${this.#node} ${hasExpired ? 'has expired' : 'expires'} on ${new Date(toMs).toISOString()}.`,
+        help: isAuthority ? ROTATE : RENEW,
       };
     });
   }

@@ -155,9 +155,7 @@ export function onMainThreadMessage(
   };
   const { peerTls: files, advertisePeer } = settings;
   const certificates =
-    files === null
-      ? null
-      : new PeerCertificates({ files, advertisePeer, transport, logger, onUsed: (cert) => watch.use('peer-tls-cert', cert) });
+    files === null ? null : new PeerCertificates({ files, advertisePeer, transport, logger, onUsed: (tls) => watch.usePeer(tls) });
   parentPort?.on('message', (message: ToConsensus) => {
     switch (message.type) {
       case 'connect':

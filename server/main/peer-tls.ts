@@ -39,8 +39,8 @@ export interface PeerCertificatesOptions {
   readonly advertisePeer: string;
   readonly transport: () => Pick<PeerTransport, 'reloadTls'>;
   readonly logger: Logger;
-  /** Called with the certificate that new connections use. */
-  readonly onUsed?: ((cert: string) => void) | undefined;
+  /** Called with the certificates that new connections use. */
+  readonly onUsed?: ((tls: PeerTls) => void) | undefined;
 }
 
 /** Takes over renewed certificates while the node runs. */
@@ -77,7 +77,7 @@ export class PeerCertificates {
       if (stays) this.#again = setTimeout(() => void this.reload(), AGAIN_MS).unref();
       else {
         apply(next);
-        this.#options.onUsed?.(next.cert);
+        this.#options.onUsed?.(next);
         this.#good = fault === null ? next : null;
       }
       this.#say(stays ? 'peer-tls-not-reloaded' : 'peer-tls-refused', fault && refusal(fault));

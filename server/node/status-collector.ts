@@ -2,6 +2,7 @@
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { PeerTransport } from '../peers/types.ts';
 import { packEnvelope, unpackEnvelope } from './envelope.ts';
+import { KeyExpiryWatch } from './key-expiry-watch.ts';
 import type { NodeGroups } from './node-groups.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { programBuild } from './program-build.ts';
@@ -48,12 +49,14 @@ export class StatusCollector {
   readonly #options: StatusCollectorOptions;
   readonly #build = programBuild();
   readonly #stalls = new StallWatch();
+  readonly #keys: KeyExpiryWatch;
   #nextSampleMs = 0;
   readonly #last = new Map<string, { readonly report: NodeReport; readonly atMs: number }>();
   #shared: { readonly atMs: number; readonly status: Promise<ClusterStatus> } | null = null;
 
   constructor(options: StatusCollectorOptions) {
     this.#options = options;
+    this.#keys = new KeyExpiryWatch(options.runtime);
   }
 
   /** Called at every tick of the node. */
@@ -112,6 +115,7 @@ export class StatusCollector {
       known,
       electionTimeoutMs,
       store,
+      warnings: this.#keys.reasons(host.machine(DEFAULT_GROUP)),
     });
   }
 

@@ -60,6 +60,8 @@ export interface StatusInput {
   readonly groups: readonly string[];
   readonly known: ReadonlyMap<string, KnownReport>;
   readonly electionTimeoutMs: number;
+  /** Warnings of this node about the whole cluster. They are in no report, because an earlier version would count them as faults. */
+  readonly warnings?: readonly Reason[] | undefined;
   /** Store of a shared log, if the cluster has one. There are no votes then, and any node may write. */
   readonly store?: { readonly reachable: boolean; readonly facts: LogStore | null; readonly warnings?: readonly Reason[] } | undefined;
 }
@@ -89,6 +91,7 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
     ...groups.flatMap(changeReasons),
     ...unusedKeyReasons(input, groups),
     ...(store?.warnings ?? []),
+    ...(input.warnings ?? []),
   ];
   const cannotWrite = new Set(reasons.filter(({ code }) => CANNOT_WRITE.test(code)).map(({ node }) => node));
   const writers = nodes.filter(({ id, state }) => state === 'live' && !cannotWrite.has(id)).length;

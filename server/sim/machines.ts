@@ -84,6 +84,7 @@ class SqliteSimMachine implements SimMachine {
   lastStamp = (): Stamp | null => this.#inner.lastStamp();
   level = (): number => this.#inner.level();
   isSweeping = (): boolean => this.#inner.isSweeping();
+  expiringKeys: StateMachine['expiringKeys'] = (nowMs) => this.#inner.expiringKeys(nowMs);
   apply = (inputs: readonly ApplyInput[]): readonly Applied[] => this.#inner.apply(inputs);
   checkpoint = (): number | null => this.#inner.checkpoint();
   walBytes = (): number => this.#inner.walBytes();
@@ -232,6 +233,7 @@ class ReferenceMachine implements SimMachine {
   lastStamp = (): Stamp | null => this.#stamp;
   level = (): number => 1;
   isSweeping = (): boolean => false;
+  expiringKeys = (): null => null;
   checkpoint = (): number | null => this.#applied.index;
   walBytes = (): number => 0;
   sizeBytes = (): number => 0;

@@ -329,6 +329,7 @@ class WatchedMachine implements StateMachine {
   registry = (): ReturnType<StateMachine['registry']> => this.inner.registry();
   level = (): number => this.inner.level();
   isSweeping = (): boolean => this.inner.isSweeping();
+  expiringKeys: StateMachine['expiringKeys'] = (nowMs) => this.inner.expiringKeys(nowMs);
   hash = (): string => this.inner.hash();
   sizeBytes = (): number => this.inner.sizeBytes();
   usedBytes = (): number => this.inner.usedBytes();

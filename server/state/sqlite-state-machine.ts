@@ -18,6 +18,7 @@ import { contentHash } from './content-hash.ts';
 import { type Connection, connectMemory, connectWriter, truncateWal } from './database.ts';
 import { isBlank, migrate } from './ddl.ts';
 import { StateCorruptionError, StateFormatError, namedStateError, withNamedErrors } from './errors.ts';
+import { type ExpiringKeys, readExpiringKeys } from './read/expiring-keys.ts';
 import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import { type Genesis, readCluster, writeGenesis } from './genesis.ts';
 import { prepareRegistry } from './read/registry.ts';
@@ -154,6 +155,10 @@ export class SqliteStateMachine implements StateMachine {
 
   isSweeping(): boolean {
     return this.#progress.deletionsIndex > 0;
+  }
+
+  expiringKeys(nowMs: number): ExpiringKeys | null {
+    return withNamedErrors('read', () => readExpiringKeys(this.#connection, nowMs));
   }
 
   registry(): Registry | null {

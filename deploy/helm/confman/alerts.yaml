@@ -143,6 +143,13 @@ groups:
         annotations:
           summary: The certificate in {{ $labels.setting }} of {{ $labels.instance }} expires within 14 days.
           runbook_url: docs/operating/troubleshooting.md#certificate-expired
+      - alert: ConfmanApiKeyExpiring
+        expr: max by (job) (confman_cluster_reason{code="api-key-expiring"})
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: An API key that is in use expires soon.
+          runbook_url: docs/operating/troubleshooting.md#an-api-key-expires
       # The range remembers the backups of nodes that have restarted since.
       - alert: ConfmanBackupMissing
         expr: time() - max by (job) (max_over_time(confman_backup_last_success_timestamp_seconds[13h])) > 13 * 3600

@@ -62,6 +62,7 @@ const CAUSES: Readonly<Record<string, Metrics>> = {
   ScrubBlocked: reason('scrub-blocked'),
   ClockSkew: reason('clock-ahead'),
   CertificateExpiring: { 'confman_certificate_expiry_timestamp_seconds{setting="tls-cert"}': fault(86_400, 1e8) },
+  ApiKeyExpiring: reason('api-key-expiring'),
   BackupMissing: { 'confman_backup_last_success_timestamp_seconds{}': fault(-86_400, 7200) },
   RestartsHeld: { 'confman_restart_holds{}': fault(1) },
   InstancesOnFallback: { 'confman_instances_behind{condition="fallback"}': fault(2) },

@@ -67,11 +67,17 @@ function certificate(
 export class TestAuthority {
   readonly #commonName = `authority ${randomBytes(4).toString('hex')}`;
   readonly #keys = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  readonly ca = certificate(
-    { commonName: this.#commonName, publicKey: this.#keys.publicKey },
-    { commonName: this.#commonName, privateKey: this.#keys.privateKey },
-    true,
-  );
+  readonly ca: string;
+
+  constructor(flaws?: Flaws) {
+    this.ca = this.reissue(flaws);
+  }
+
+  /** Another certificate of this authority, with the same name and key. */
+  reissue(flaws?: Flaws, by: TestAuthority = this): string {
+    const issuer = { commonName: by.#commonName, privateKey: by.#keys.privateKey };
+    return certificate({ commonName: this.#commonName, publicKey: this.#keys.publicKey }, issuer, true, flaws);
+  }
 
   issue(commonName: string, flaws?: Flaws): PeerTls {
     const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });

@@ -146,6 +146,16 @@ describe('a person', () => {
     expect(h.ask('keyById', { id: 'k9' })?.person).toBe('person-1');
     expect(h.ask('keyById', { id: 'k8' })?.person).toBeNull();
   });
+
+  test('has keys that cause no warning of their expiry', () => {
+    const h = risen();
+    const expiresAtMs = START_MS + 30 * 86_400_000;
+    const key = { type: 'create-key', name: 'laptop', role: 'admin', scope: null, expiresAtMs } as const;
+    run(h, { ...key, id: 'k9', secretHash: 'z', person: 'person-1' });
+    run(h, { ...key, id: 'k8', secretHash: 'y' });
+    run(h, { type: 'touch-keys', uses: ['k8', 'k9'].map((id) => ({ id, atMs: expiresAtMs - 2 })) });
+    expect(h.machine.expiringKeys(expiresAtMs - 1)).toEqual({ count: 1, firstMs: expiresAtMs });
+  });
 });
 
 describe('changes', () => {

@@ -1,0 +1,41 @@
+/** Warns of API keys that are in use and expire soon. It names none, because every reader sees the status. */
+import type { Reason } from '../../lib/contract/cluster.ts';
+import type { StateMachine } from '../state/types.ts';
+import type { Runtime } from './runtime.ts';
+
+/** Time for which a result is reused, because it takes a scan of all keys. A warning is checked sooner, so that it clears after its fix. */
+const KEPT_MS = { calm: 60_000, warning: 5_000 };
+
+export class KeyExpiryWatch {
+  readonly #runtime: Pick<Runtime, 'nowMs' | 'wallMs'>;
+  #reasons: readonly Reason[] = [];
+  #nextMs = -Infinity;
+
+  constructor(runtime: Pick<Runtime, 'nowMs' | 'wallMs'>) {
+    this.#runtime = runtime;
+  }
+
+  /** @param machine the state of `default`; null if it is out of service */
+  reasons(machine: Pick<StateMachine, 'expiringKeys'> | null): readonly Reason[] {
+    if (machine === null) return [];
+    const nowMs = this.#runtime.nowMs();
+    if (nowMs < this.#nextMs) return this.#reasons;
+    this.#reasons = reasonsOf(machine, this.#runtime.wallMs());
+    this.#nextMs = nowMs + (this.#reasons.length === 0 ? KEPT_MS.calm : KEPT_MS.warning);
+    return this.#reasons;
+  }
+}
+
+function reasonsOf(machine: Pick<StateMachine, 'expiringKeys'>, wallMs: number): readonly Reason[] {
+  try {
+    const found = machine.expiringKeys(wallMs);
+    if (found === null) return [];
+    const subject =
+      found.count === 1 ? 'An API key that is in use expires' : `${found.count} API keys that are in use expire soon, the first`;
+    const help = 'Find it with "confman keys list". Give its clients a new key, and revoke the old one.';
+    return [{ code: 'api-key-expiring', text: `${subject} on ${new Date(found.firstMs).toISOString()}.`, help }];
+  } catch {
+    // The status has to work on a damaged state, which other reads report.
+    return [];
+  }
+}
