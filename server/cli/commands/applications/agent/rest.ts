@@ -92,7 +92,7 @@ export class Rest {
   /** The headers of an error that no state has decided. */
   position(): readonly string[] {
     const state = this.#served.now(this.#served.namespaces[0] ?? '');
-    return state === null ? [] : this.#position(state);
+    return state === null ? [] : this.#position(this.#served.confirmed(state));
   }
 
   #headers(state: State): string[] {

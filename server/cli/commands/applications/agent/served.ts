@@ -21,6 +21,8 @@ import { Delivery } from './delivery.ts';
 const WAITERS_MAX = 1024;
 /** Longest wait of a long poll while the application has another value to fetch. */
 const OWED_POLL_MS = 1000;
+/** Longest wait of a read for a layer that is behind another. */
+const ALIGN_MS = 500;
 const TOKEN_PROBLEMS: ReadonlySet<string> = new Set([...HISTORY_PROBLEMS, 'version-of-unknown-group']);
 
 /** A namespace as one read sees it. */
@@ -55,6 +57,13 @@ function satisfies({ snapshot, mode, completeUpTo: reached }: State, token: stri
   return !snapshot.fromCache && mode !== 'linearizable' && includes(reached, token);
 }
 
+/** Whether only the layers that were at its token have changed since a snapshot. */
+function isUnchangedBelow(snapshot: Snapshot, view: View): boolean {
+  const latest = view.snapshot().layers ?? [];
+  const isSame = (layer: Snapshot): boolean => latest.some((one) => publishedOf(one) === publishedOf(layer));
+  return !isWithdrawn(snapshot, view) && (snapshot.layers ?? []).every((layer) => layer.token === snapshot.token || isSame(layer));
+}
+
 export class Served {
   readonly waits = new Waits(WAITERS_MAX, () => performance.now());
   readonly namespaces: readonly string[];
@@ -69,6 +78,8 @@ export class Served {
   readonly #tokens = new WeakMap<Snapshot, Pick<State, 'token' | 'completeUpTo'>>();
   /** When a withdrawn candidate was last confirmed. The cluster keeps confirming the published entries beneath it. */
   readonly #withdrawnAtMs = new WeakMap<Snapshot, number>();
+  /** Whether all layers of a snapshot have been confirmed up to its token. Each snapshot gets one attempt. */
+  readonly #aligned = new WeakMap<Snapshot, boolean | Promise<void>>();
   readonly #alarms = new Set<Alarm>();
 
   constructor(namespaces: readonly string[], isIncluded: (key: string) => boolean, fetchMs: number | null) {
@@ -145,10 +156,39 @@ export class Served {
     const mode = selectMode({ asked: consistency.mode, constrained: consistency.token.length > 0, defaultMode: 'eventual' });
     const state = this.now(namespace, mode);
     const token = mode === 'eventual' ? null : formatToken(consistency.token);
-    if (state !== null && (token === null || satisfies(state, token))) return state;
     const maxWaitMs = consistency.maxWaitMs ?? MAX_WAIT_MS_DEFAULT;
+    if (state !== null && (token === null || satisfies(state, token))) return this.#align(state, maxWaitMs);
     checkWait(mode, maxWaitMs);
-    return this.#wait(namespace, mode, token, this.waits.nowMs() + maxWaitMs, gone());
+    const deadlineMs = this.waits.nowMs() + maxWaitMs;
+    return this.#wait(namespace, mode, token, deadlineMs, gone()).then(async (one) => this.#align(one, this.waits.restMs(deadlineMs)));
+  }
+
+  /** A state whose layers may not all have reached its token gets the one that they have, and is marked stale. */
+  confirmed(state: State): State {
+    if (this.#isAligned(state)) return state;
+    return { ...state, token: state.completeUpTo, staleMs: state.staleMs ?? this.ageMs(state.snapshot) };
+  }
+
+  #isAligned({ snapshot, token, completeUpTo: reached }: State): boolean {
+    return token === reached || this.#aligned.get(snapshot) === true;
+  }
+
+  /** Each layer has its own stream, so after a change of one, the others may lack earlier changes. */
+  #align(state: State, maxWaitMs: number): State | Promise<State> {
+    const { snapshot, token, staleMs } = state;
+    const view = this.views.get(snapshot.namespace);
+    if (this.#isAligned(state) || view === undefined || token === null || staleMs !== null) return this.confirmed(state);
+    const attempt =
+      this.#aligned.get(snapshot) ??
+      view
+        .atLeast(token, { timeoutMs: ALIGN_MS })
+        .then(
+          () => isUnchangedBelow(snapshot, view),
+          () => false,
+        )
+        .then((isAligned) => void this.#aligned.set(snapshot, isAligned));
+    this.#aligned.set(snapshot, attempt);
+    return typeof attempt === 'boolean' || maxWaitMs < ALIGN_MS ? this.confirmed(state) : attempt.then(() => this.confirmed(state));
   }
 
   async #wait(namespace: string, mode: ConsistencyMode, demanded: string | null, deadlineMs: number, gone: AbortSignal): Promise<State> {
