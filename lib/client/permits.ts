@@ -1,13 +1,13 @@
 /** The restart permit of one instance: it asks before the program switches to other values, and reports how the switch has ended. */
 import { type Failure, SERVICE_HEADER } from '../contract/instances.ts';
 import {
-  AVAILABILITIES,
   type Availability,
   CONTAINS_HEADER,
   PERMIT_POLL_MS,
   type PermitState,
   SWITCH_NAMESPACES_MAX,
   type SwitchStatus,
+  isAvailability,
 } from '../contract/restarts.ts';
 import { INSTANCE_HEADER, REPORT_MS, SILENT_MS } from '../contract/rollouts.ts';
 import type { Permit, PermitRequest } from '../contract/schemas/restarts.ts';
@@ -57,6 +57,8 @@ const blameMs = 300_000;
 const retry = { attemptsMax: Infinity, pauseMsBase: 100, pauseMsMax: 2000 };
 /** Far more instances wait than switch, and nothing expires for them, so they retry less often. */
 const waitingPauseMsMax = 10_000;
+/** Interval at which a holder checks whether it may switch again. */
+const recheckMs = 1000;
 
 export class Permits {
   /** Views name it as their `processId`. */
@@ -85,8 +87,8 @@ export class Permits {
   }
 
   /**
-   * Resolves when the program may switch. A program that is failing, or still has its permit, may do so at once. The permit is renewed
-   * until `release`, `fail` or `close`.
+   * Resolves when the program may switch. A program that is failing may do so at once, and so may one that still has its permit,
+   * unless it may be serving again. The permit is renewed until `release`, `fail` or `close`.
    *
    * @param onDelay called with each response that delays the switch
    * @throws ConfmanError `aborted`
@@ -109,6 +111,7 @@ export class Permits {
       this.#pending = pendingWrites(this.#pending, change);
     const contained = this.#pending.filter((one) => one.digest !== values && contains(change.to, one)).map(({ digest }) => digest);
     const target = { values, namespaces: [...parts.values()].slice(0, SWITCH_NAMESPACES_MAX), contained };
+    if (holding !== null && change.mayServe === true) await this.#recheck({ ...holding.target, namespaces: target.namespaces }, signal);
     if (holding !== null || change.failing === true) return void this.#hold(target, holding?.origin ?? change.from);
     const waiting = linkedSignal(this.#closed.signal, ...(signal === undefined ? [] : [signal]));
     const delay = (this.#delay = this.#nextDelay(target));
@@ -263,6 +266,13 @@ export class Permits {
     return null;
   }
 
+  /** Others may have gone down since a permit was granted. The holder keeps it while it waits, because its values are on trial. */
+  async #recheck(target: Target, signal = this.#closed.signal): Promise<void> {
+    while ((await this.#request({ ...target, status: 'switching', sequence: ++this.#sequence }, signal))?.atLimit === true)
+      await pause(this.#exchange.environment, recheckMs, signal);
+    if (signal.aborted) throw new ConfmanError('aborted', 'the caller ended the call');
+  }
+
   /** Starts to renew a permit. Resolves after the first attempt. */
   async #hold(target: Target, origin: Switch['from']): Promise<void> {
     const { environment } = this.#exchange;
@@ -314,8 +324,12 @@ export class Permits {
     return pauseBefore(failures, { ...retry, pauseMsMax }, retry.pauseMsBase, () => this.#exchange.environment.random());
   }
 
+  async #send(request: PermitRequest & Target, signal: AbortSignal): Promise<PermitState | null> {
+    return (await this.#request(request, signal))?.state ?? null;
+  }
+
   /** @returns null if the request has failed */
-  async #send({ contained = [], ...body }: PermitRequest & Target, signal: AbortSignal): Promise<PermitState | null> {
+  async #request({ contained = [], ...body }: PermitRequest & Target, signal: AbortSignal): Promise<Permit | null> {
     const { service } = this.#options;
     const headers = {
       [INSTANCE_HEADER]: this.id,
@@ -337,11 +351,11 @@ export class Permits {
         expects: 'state',
         repeatable: 'always',
       });
-      return data.state;
+      return data;
     } catch (error) {
       // Nodes up to 0.2.0 do not have the route, and those up to 0.4.0 take no availability.
-      const isUnknown = isUnknownField(error) && AVAILABILITIES.some((one) => one === body.status);
-      return isUnknown || isNotFound(error) ? 'none' : null;
+      const isUnknown = isUnknownField(error) && isAvailability(body.status);
+      return isUnknown || isNotFound(error) ? { state: 'none' } : null;
     }
   }
 }

@@ -11,6 +11,8 @@ export interface Switch {
   readonly uses?: ((namespace: string, key: string) => boolean) | undefined;
   /** The program is failing already, so it does not wait. */
   readonly failing?: boolean | undefined;
+  /** The program still has the permit of its last switch, but may be serving again. */
+  readonly mayServe?: boolean | undefined;
 }
 
 const publishedOf = (snapshot: Snapshot): Snapshot => snapshot.rollout?.published ?? snapshot;
@@ -26,13 +28,16 @@ function switchOf(from: Snapshot, to: Snapshot, uses: Switch['uses']): Namespace
   // A return to an earlier state tries no write.
   const mayBePaced = (before.pacedChanges ?? -1) < (after.pacedChanges ?? Infinity);
   const isSameRollout = from.rollout?.id === to.rollout?.id;
-  if (from === to || (isSameRollout && !mayBePaced)) return null;
+  const publication = before.publication === after.publication ? undefined : after.publication;
+  if (from === to || (isSameRollout && !mayBePaced && publication === undefined)) return null;
   const changed = [...new Set([...from.entries.keys(), ...to.entries.keys()])].filter(
     (key) => differs(from, to, key) && (uses?.(namespace, key) ?? true),
   );
   const written = mayBePaced ? changed.filter((key) => differs(before, after, key)) : [];
   const dropsCandidate = !isSameRollout && changed.some((key) => differs(from, before, key));
-  const candidate = isSameRollout || changed.length === 0 ? undefined : to.rollout?.id;
+  // A program that has missed a rollout takes the published value within the limit of that rollout.
+  const missed = written.length === 0 && !dropsCandidate ? publication : undefined;
+  const candidate = changed.length === 0 ? undefined : ((isSameRollout ? undefined : to.rollout?.id) ?? missed);
   if (written.length === 0 && !dropsCandidate && candidate === undefined) return null;
   return {
     namespace,

@@ -12,6 +12,10 @@ export type SwitchStatus = (typeof SWITCH_STATUSES)[number];
 export const AVAILABILITIES = ['unready', 'failing', 'ready', 'proven', 'stopped'] as const;
 export type Availability = (typeof AVAILABILITIES)[number];
 
+export function isAvailability(status: SwitchStatus | Availability): status is Availability {
+  return AVAILABILITIES.some((one) => one === status);
+}
+
 /** Why an instance counts against `maxUnavailable`. */
 export const UNAVAILABLE_STATES = ['failing', 'unready', 'switching'] as const;
 export type UnavailableState = (typeof UNAVAILABLE_STATES)[number];

@@ -23,4 +23,6 @@ export interface WatchCommand {
   readonly actor: string;
   readonly message: string;
   readonly hlc: string;
+  /** Number of the change request whose rollout it publishes, unless that is an emergency. */
+  readonly publishes?: string;
 }

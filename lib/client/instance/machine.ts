@@ -32,7 +32,9 @@ import { onDelayed, originAfter, retreat } from './origin.ts';
 import { end, leave, onDraining, onEnded, onStays, onToldToEnd } from './shutdown.ts';
 import type { Step, Supervisor, SupervisorEffect, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
 import {
+  awaitsPermit,
   fallbackCause,
+  hasUsedPermit,
   haveSameCandidate,
   isFailing,
   isNew,
@@ -108,7 +110,7 @@ function assertInvariants<W extends Wanted>(
   const check = (number: number, holds: boolean): void =>
     assert(holds, () => `instance: invariant ${number} is broken by ${event}, with the effects ${effects.map(({ type }) => type).join()}`);
   const getsNoOthers = before.current.files === '' || ['gone', 'outdated', 'overwritten'].includes(event);
-  const hasPermit = before.permit !== null && (before.permit.state !== 'asked' || event === 'permitted');
+  const hasPermit = before.permit !== null && (!awaitsPermit(before) || event === 'permitted');
   const isHeld =
     before.isHeld && before.current.candidate === undefined && after.origin?.isReturning !== true && !['delayed', 'ended'].includes(event);
   const maySwitch = unpaced === true || getsNoOthers || hasPermit || (after.outage?.failure !== undefined && !isHeld);
@@ -188,7 +190,7 @@ function react<W extends Wanted>(state: Supervisor<W>, event: SupervisorEvent<W>
 
 function onPermitted<W extends Wanted>(state: Supervisor<W>): Supervisor<W> {
   const { permit } = state;
-  return permit?.state === 'asked' ? { ...state, permit: { ...permit, state: 'granted' }, isHeld: false } : state;
+  return permit !== null && awaitsPermit(state) ? { ...state, permit: { ...permit, state: 'granted' }, isHeld: false } : state;
 }
 
 function onOverwritten<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
@@ -218,9 +220,11 @@ function onWanted<W extends Wanted>(
 function onTime<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
   const { phase, killAtMs, evidence, settling, permit } = state;
   if (phase === 'stopping') return nowMs < (killAtMs ?? Infinity) ? [state, []] : [{ ...state, killAtMs: null }, [{ type: 'kill' }]];
+  const isUp = !options.checked && nowMs >= (evidence.uptimeAtMs ?? Infinity);
   const next = {
     ...state,
-    evidence: !options.checked && nowMs >= (evidence.uptimeAtMs ?? Infinity) ? { ...evidence, isProven: true } : evidence,
+    evidence: isUp ? { ...evidence, isProven: true } : evidence,
+    outage: isUp && state.outage?.failure === undefined ? null : state.outage,
     settling: settling !== null && nowMs >= settledAtMs(settling, options) ? null : settling,
     permit: permit !== null && nowMs >= (permit.keptUntilMs ?? Infinity) ? { ...permit, keptUntilMs: undefined } : permit,
   };
@@ -260,17 +264,18 @@ function adopt<W extends Wanted>(state: Supervisor<W>, options: SupervisorOption
 
 /** Asks for the permit, or begins the switch. */
 function switchToTarget<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
-  const { permit, settling, current } = state;
+  const { permit, settling, current, evidence } = state;
   const newest = targetOf(state, options);
   if (settling !== null || state.isLoading || !needsSwitch(state, newest, options)) return [state, []];
   const isPaced = current.files !== '' && options.unpaced !== true;
   const waits = isPaced && mustWait(state);
   const target = waits && permit?.keptUntilMs !== undefined && haveSameCandidate(permit.wanted, newest) ? permit.wanted : newest;
   if (waits && permit?.wanted !== target) {
-    const keptUntilMs = permit?.state === 'asked' ? nowMs + askAgainMs : undefined;
-    return [{ ...state, permit: { wanted: target, state: 'asked', keptUntilMs } }, [ask(state, target, false)]];
+    const keptUntilMs = awaitsPermit(state) ? nowMs + askAgainMs : undefined;
+    const mayServe = hasUsedPermit(state) && evidence.uptimeAtMs !== null && evidence.failing === null;
+    return [{ ...state, permit: { wanted: target, state: mayServe ? 'extending' : 'asked', keptUntilMs } }, [ask(state, target, false)]];
   }
-  if (waits && permit?.state === 'asked') return [state, []];
+  if (waits && awaitsPermit(state)) return [state, []];
   return andThen(isPaced ? claim(state, target) : [state, []], (claimed) => {
     if (!needsStart(claimed, target, options)) return load(claimed, target, false, nowMs, options);
     const outage = options.checked ? unready(claimed, undefined) : claimed.outage;
@@ -282,7 +287,7 @@ function switchToTarget<W extends Wanted>(state: Supervisor<W>, nowMs: number, o
 function claim<W extends Wanted>(state: Supervisor<W>, target: W): Step<W> {
   const { permit, knownBad, lastKnownGood, current } = state;
   if (permit === null && knownBad !== null && target === lastKnownGood && current.candidate === undefined) return [state, []];
-  const isHeld = permit?.wanted === target && permit.state !== 'asked';
+  const isHeld = permit?.wanted === target && !awaitsPermit(state);
   return [{ ...state, permit: { wanted: target, state: 'used' } }, isHeld ? [] : [ask(state, target, true)]];
 }
 

@@ -1,7 +1,7 @@
 /** The transitions of the machine in `machine.ts` that keep the end of a candidate from uncovering values that may be held back. */
 import { ID_SEPARATOR } from '../view/merge.ts';
 import type { Supervisor, SupervisorOptions, Wanted } from './types.ts';
-import { isFailing, needsSwitch, same, targetOf } from './values.ts';
+import { hasUsedPermit, isFailing, needsSwitch, same, targetOf } from './values.ts';
 
 const rolloutsOf = ({ candidate }: Wanted): readonly string[] => candidate?.ids.flatMap((id) => id.split(ID_SEPARATOR)) ?? [];
 
@@ -32,8 +32,8 @@ function lastWorking<W extends Wanted>({ lastKnownGood, hasWorked }: Supervisor<
 
 /** A program that is failing, or still has its permit, does not wait after a rollback. So it returns to its origin as after a rejection. */
 export function retreat<W extends Wanted>(state: Supervisor<W>): Supervisor<W> {
-  const { origin, current, offered, permit } = state;
-  if (origin === null || !(isFailing(state) || permit?.state === 'used')) return state;
+  const { origin, current, offered } = state;
+  if (origin === null || !(isFailing(state) || hasUsedPermit(state))) return state;
   const hasEnded = rolloutsOf(current).some((id) => !rolloutsOf(offered).includes(id));
   return hasEnded && !same(current, offered) ? { ...state, origin: { ...origin, isReturning: true } } : state;
 }

@@ -24,6 +24,17 @@ describe('permits', () => {
     expect(world.take()).toEqual(['ask 2', 'ask 3', 'cancel', 'accept 1']);
   });
 
+  test('a fallback without a health check counts as down for the minimum uptime', () => {
+    const world = new World(wanted(2), { good: wanted(1), fallback: true, reported: true, minUptimeMs: 10_000 });
+    const reports = (): readonly string[] => world.take().filter((line) => line.startsWith('availability'));
+    world.exit(1);
+    world.gone();
+    world.passTo(9999);
+    expect(reports()).toEqual(['availability 2 failing', 'availability 1 unready']);
+    world.passTo(10_000);
+    expect(reports()).toEqual(['availability 1 ready']);
+  });
+
   test('a rollback returns its permit at the first pass', () => {
     const world = healthy({ paced: true });
     for (const values of [candidate(wanted(2), wanted(1)), wanted(1)]) {

@@ -78,7 +78,7 @@ export class Runner<W extends Wanted> {
   #perform(effect: PermitEffect<W> | ProgramEffect<W>): void {
     const { snapshots, uses, perform } = this.#parts;
     const permits = this.#permits;
-    if (effect.type === 'ask' || effect.type === 'cancel' || effect.type === 'failed') this.#asking?.abort();
+    if (['ask', 'cancel', 'release', 'failed'].includes(effect.type)) this.#asking?.abort();
     if (effect.type === 'ask') this.#ask(effect);
     else if (effect.type === 'release' || effect.type === 'cancel') permits?.[effect.type]();
     else if (effect.type === 'recovered') permits?.recover();
@@ -104,8 +104,9 @@ export class Runner<W extends Wanted> {
     const waits = !failing && pacedParts(change).length > 0;
     this.#asking = waits ? new AbortController() : null;
     const signal = this.#asking?.signal;
+    const mayServe = waits && this.#state.permit?.state === 'extending';
     const acquired = this.#permits
-      .acquire(change, signal, (state) => this.dispatch({ type: 'delayed', isHeld: state === 'held' }))
+      .acquire({ ...change, mayServe }, signal, (state) => this.dispatch({ type: 'delayed', isHeld: state === 'held' }))
       .catch(() => undefined);
     if (signal === undefined) this.dispatch({ type: 'permitted' });
     else void acquired.then(() => signal.aborted || this.dispatch({ type: 'permitted' }));

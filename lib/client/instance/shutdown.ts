@@ -2,7 +2,7 @@
 import type { Failure } from '../../contract/instances.ts';
 import { mayReachOldProcess } from './evidence.ts';
 import type { Step, Supervisor, SupervisorEffect, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
-import { fallbackCause, isExcused, isNew, andThen, unready } from './values.ts';
+import { fallbackCause, hasUsedPermit, isExcused, isNew, andThen, unready } from './values.ts';
 import { fail, revoke } from './verdicts.ts';
 
 /**
@@ -17,10 +17,10 @@ export function onToldToEnd<W extends Wanted>(
   options: SupervisorOptions,
 ): Step<W> {
   const state = { ...before, leaving: true };
-  const { phase, current, evidence, permit } = state;
+  const { phase, current, evidence } = state;
   const certain = evidence.overdue ?? (failure === undefined && options.checked ? null : (evidence.failing ?? failure ?? null));
   if (certain !== null) return andThen(failure === undefined ? [state, []] : revoke(state, nowMs), (next) => blame(next, certain));
-  const isOnTrial = current.candidate !== undefined || isNew(state) || permit?.state === 'used';
+  const isOnTrial = current.candidate !== undefined || isNew(state) || hasUsedPermit(state);
   if (before.leaving || phase !== 'running' || !isOnTrial || evidence.uptimeAtMs === null || !options.checked)
     return leave(state, evidence.failed ?? (options.blamesAfterTrial === true ? evidence.failing : null), nowMs, options);
   return evidence.failing === null ? [state, [{ type: 'last-check' }]] : leave(state, evidence.failing, nowMs, options);

@@ -90,8 +90,14 @@ export interface Supervisor<W extends Wanted> {
   readonly downSinceMs: number | null;
   /** Whether any values have worked in this process. */
   readonly hasWorked: boolean;
-  /** The restart permit, and the settings that it is for. Until `keptUntilMs`, a write does not replace the request. */
-  readonly permit: { readonly wanted: W; readonly state: 'asked' | 'granted' | 'used'; readonly keptUntilMs?: number | undefined } | null;
+  /** The restart permit, and the settings that it is for. */
+  readonly permit: {
+    readonly wanted: W;
+    /** `extending`: it has used its permit for the current values, may be serving with them, and asks whether it may switch again. */
+    readonly state: 'asked' | 'granted' | 'used' | 'extending';
+    /** Until then, a write does not replace the request. */
+    readonly keptUntilMs?: number | undefined;
+  } | null;
   /** Whether the latest response to a request was that its values are held, or that has to be assumed. This lasts until the next response. */
   readonly isHeld: boolean;
   readonly settling: Debounce | null;

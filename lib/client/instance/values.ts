@@ -58,6 +58,15 @@ export function isFailing<W extends Wanted>({ evidence, outage }: Supervisor<W>)
   return isDown(evidence) || outage?.status === 'failing';
 }
 
+export function awaitsPermit<W extends Wanted>({ permit }: Supervisor<W>): boolean {
+  return permit?.state === 'asked' || permit?.state === 'extending';
+}
+
+/** Whether the program still has the permit with which it has switched to its current values. */
+export function hasUsedPermit<W extends Wanted>({ permit }: Supervisor<W>): boolean {
+  return permit?.state === 'used' || permit?.state === 'extending';
+}
+
 /** Whether a switch needs a permit. A failing program obeys only a hold, or one outage of a dependency would end that for a whole service. */
 export function mustWait<W extends Wanted>(state: Supervisor<W>): boolean {
   return !isFailing(state) || (state.isHeld && state.current.candidate === undefined && state.origin?.isReturning !== true);

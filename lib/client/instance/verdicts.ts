@@ -2,7 +2,7 @@
 import { type Evidence, checked, failureIn, loaded, mayReachOldProcess } from './evidence.ts';
 import type { Failure } from '../../contract/instances.ts';
 import type { Step, Supervisor, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
-import { fallbackCause, isExcused, isNew, running, same, andThen, unready } from './values.ts';
+import { fallbackCause, hasUsedPermit, isExcused, isNew, running, same, andThen, unready } from './values.ts';
 
 export function onLoaded<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
   if (state.evidence.uptimeAtMs !== null) return [state, []];
@@ -14,7 +14,9 @@ export function onLoaded<W extends Wanted>(state: Supervisor<W>, nowMs: number, 
     outage: outage?.failure?.source === 'apply' ? { ...outage, status: 'unready' as const } : outage,
   };
   const resumes = carriesChecks(state, options) ? state.unproven : null;
-  return options.checked ? [next, [{ type: 'check', resumes }]] : [{ ...next, outage: null }, []];
+  if (options.checked) return [next, [{ type: 'check', resumes }]];
+  // Without a check, only the minimum uptime shows that a program is back.
+  return [{ ...next, outage: outage && { status: 'unready' } }, []];
 }
 
 /** A program that was down before can neither reload nor fetch. */
@@ -100,13 +102,13 @@ export function onWorked<W extends Wanted>(
 
 /** Withdraws the report of a failure, returns the permit and accepts the values, as far as the evidence allows. */
 export function confirm<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
-  const { evidence, current, lastKnownGood, permit } = state;
+  const { evidence, current, lastKnownGood } = state;
   if (failureIn(evidence) !== null || current.files === '') return [state, []];
   // Values that have worked before need no minimum uptime. After a reload, however, the check may still have reached the old process.
   const isBack = !options.reloads && evidence.hasPassed && lastKnownGood !== null && same(running(state), lastKnownGood);
   const recovered: Step<W> = state.isBlamed && evidence.isProven ? [{ ...state, isBlamed: false }, [{ type: 'recovered' }]] : [state, []];
   const released = andThen(recovered, (next) =>
-    permit?.state === 'used' && !state.isLoading && (evidence.isProven || isBack)
+    hasUsedPermit(state) && !state.isLoading && (evidence.isProven || isBack)
       ? [{ ...next, permit: null }, [{ type: 'release' }]]
       : [next, []],
   );

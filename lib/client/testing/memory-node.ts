@@ -1,5 +1,5 @@
 /** A node with one namespace behind an in-memory `fetch`, for tests of views with fake timers. It records what a client tells it. */
-import { AVAILABILITIES, CONTAINS_HEADER } from '../../contract/restarts.ts';
+import { CONTAINS_HEADER, isAvailability } from '../../contract/restarts.ts';
 import type { PermitState } from '../../contract/restarts.ts';
 import type { ReportReaderRequest } from '../../contract/schemas/readers.ts';
 import type { PermitRequest } from '../../contract/schemas/restarts.ts';
@@ -17,6 +17,8 @@ export class MemoryNode {
   isReleased = false;
   /** Response to requests for a permit. */
   permit: PermitState = 'granted';
+  /** Whether it says that the other instances use up the limit. */
+  atLimit = false;
   /** Time that such a response takes. */
   permitMs = 0;
   /** Requests with this status do not arrive. */
@@ -40,10 +42,10 @@ export class MemoryNode {
   };
 
   /** Writes the entry `a`. @returns the token of the write */
-  write(value: string, paced = false): string {
+  write(value: string, paced = false, publishes?: string): string {
     [this.#value, this.#revision] = [value, this.#revision + 1];
     const changes = [{ op: 'put', namespace: 'app', key: 'a', type: 'text', value, revision: this.#revision }];
-    this.#send('change', { version: this.token, actor: '', message: '', hlc: String(Date.now()), changes, paced });
+    this.#send('change', { version: this.token, actor: '', message: '', hlc: String(Date.now()), changes, paced, publishes });
     return this.token;
   }
 
@@ -102,7 +104,7 @@ export class MemoryNode {
 
   async #permit(request: PermitRequest, { headers, signal }: FetchInit): Promise<FetchAnswer> {
     if (this.isReleased) return this.#respond(404, problem('not-found').body);
-    if (AVAILABILITIES.some((one) => one === request.status)) {
+    if (isAvailability(request.status)) {
       this.availabilities.push(request);
       return this.#respond(200, { state: 'none' });
     }
@@ -111,6 +113,6 @@ export class MemoryNode {
     // A real node keeps these requests open.
     if (request.status === 'waiting' || request.status === 'held') await new Promise((resolve) => void setTimeout(resolve, 1000));
     if (this.permitMs > 0) await pause(systemEnvironment, this.permitMs, signal);
-    return this.#respond(200, { state: this.permit });
+    return this.#respond(200, { state: this.permit, atLimit: this.atLimit });
   }
 }

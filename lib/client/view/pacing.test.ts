@@ -39,10 +39,7 @@ describe('pacing', () => {
     await offer('new', 1000);
     node.writeOther(true);
     await pass(13_500);
-    expect([applied, switches()]).toEqual([
-      ['good', 'new', 'new'],
-      ['requested', 'switching'],
-    ]);
+    expect([applied, node.permits.at(-1)?.status]).toEqual([['good', 'new', 'new'], 'switching']);
     await pass(5000);
     expect(node.permits.at(-1)).toMatchObject({ status: 'healthy' });
   });
@@ -60,6 +57,38 @@ describe('pacing', () => {
     expect(node.permits.find(({ namespaces }) => namespaces[0]?.candidate === 'new')).toMatchObject({
       contains: isNamed ? values : undefined,
     });
+  });
+
+  test.each([
+    [false, ['good', 'first', 'second']],
+    [true, ['good', 'first']],
+  ])('switches again under its permit unless others use up the limit: %s', async (atLimit, expected) => {
+    const slow = async (): Promise<void> => new Promise((resolve) => void setTimeout(resolve, 2000));
+    await open({ healthy: async () => slow().then(() => true), apply: async () => (applied.length > 1 ? slow() : undefined) });
+    await offer('first', 1000);
+    [node.atLimit, node.permit] = [atLimit, 'waiting'];
+    await offer('second', 20_000);
+    expect([applied, switches().includes('healthy'), switches().includes('waiting')]).toEqual([expected, true, atLimit]);
+  });
+
+  test('asks for the value of a rollout that it has missed, until a write that is not paced', async () => {
+    await open();
+    node.permit = 'waiting';
+    node.write('tested', false, '7');
+    await pass(3000);
+    expect([applied, node.permits[0]?.namespaces]).toEqual([['good'], [{ namespace: 'app', candidate: '7' }]]);
+    node.write('urgent');
+    await pass();
+    expect(applied).toEqual(['good', 'urgent']);
+  });
+
+  test('does not ask at the publication of its own candidate', async () => {
+    await open();
+    await offer('tested');
+    node.permits.length = 0;
+    node.write('tested', false, '7');
+    await pass();
+    expect(node.permits).toEqual([]);
   });
 
   test('delays a rollback until the program fails', async () => {

@@ -18,6 +18,8 @@ export interface Snapshot {
   readonly confirmedAtMs: number;
   /** Counts the changes so far that may need a restart permit. */
   readonly pacedChanges?: number | undefined;
+  /** Set if the latest change has published a rollout: the number of its change request. */
+  readonly publication?: string | undefined;
   /** Set if `entries` include the candidate of a rollout. `published` is the same state without it. */
   readonly rollout?: { readonly id: string; readonly published: Snapshot } | undefined;
   /** Set if the namespace inherits values: the sources in their order, then its own entries. An entry's `namespace` is its origin. */
@@ -96,7 +98,7 @@ export class NamespaceState {
   }
 
   /** Applies all changes of one command. */
-  apply({ changes, version, actor, message, hlc, paced }: WatchEvent, token: string, nowMs: number): readonly EntryChange[] {
+  apply({ changes, version, actor, message, hlc, paced, publishes }: WatchEvent, token: string, nowMs: number): readonly EntryChange[] {
     // The hybrid clock begins with the time of the write. A replayed change is only as fresh as that.
     const writtenMs = Number.parseInt(hlc, 10) || 0;
     const updatedAt = new Date(writtenMs).toISOString();
@@ -123,7 +125,7 @@ export class NamespaceState {
     const confirmedAtMs = Math.max(this.#head.confirmedAtMs, Math.min(nowMs, writtenMs));
     const deleted = changes.at(-1)?.op === 'delete-namespace';
     const pacedChanges = (this.#head.pacedChanges ?? 0) + (paced === true ? 1 : 0);
-    this.#head = { ...this.#head, token, confirmedAtMs, fromCache: false, deleted, pacedChanges, omitted };
+    this.#head = { ...this.#head, token, confirmedAtMs, fromCache: false, deleted, pacedChanges, publication: publishes, omitted };
     this.#snapshot = null;
     this.#changeToken = token;
     return applied;

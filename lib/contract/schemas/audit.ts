@@ -60,6 +60,7 @@ export const WatchEvent = z
     message: z.string(),
     hlc: z.string(),
     paced: z.boolean().optional().meta({ description: 'True if a program needs a permit to restart with this change' }),
+    publishes: z.string().optional().meta({ description: 'Number of the change request whose rollout this change publishes' }),
   })
   .meta({ id: 'WatchEvent' });
 export type WatchEvent = z.infer<typeof WatchEvent>;

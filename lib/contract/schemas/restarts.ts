@@ -49,7 +49,13 @@ export const PermitRequest = z
 export type PermitRequest = z.infer<typeof PermitRequest>;
 
 export const Permit = z
-  .object({ state: z.enum(PERMIT_STATES).meta({ description: '`none`: the switch needs no permit, or has ended' }) })
+  .object({
+    state: z.enum(PERMIT_STATES).meta({ description: '`none`: the switch needs no permit, or has ended' }),
+    atLimit: z
+      .boolean()
+      .optional()
+      .meta({ description: 'After `switching`: true if the other instances that are unavailable use up the limit' }),
+  })
   .meta({ id: 'Permit' });
 export type Permit = z.infer<typeof Permit>;
 

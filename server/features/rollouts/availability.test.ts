@@ -50,6 +50,13 @@ test('waiting for a permit is no failure to accept', () => {
   expect([fleet.run(120), fleet.text]).toEqual(['pause unhealthy', expect.stringContaining('web0 got no restart permit')]);
 });
 
+test('a selected instance that stays held back from a write names the hold at the timeout', () => {
+  const hold = 'web is held back: web9 failed with the new values';
+  const fleet = fleetOf(2).know('web0', 'held', { hold, kind: 'write' });
+  fleet.behaviour.set('web0', 'applying');
+  expect([fleet.run(120), fleet.text]).toEqual(['pause not-allowed', expect.stringContaining(hold)]);
+});
+
 test('a selected instance that is held back pauses the rollout, unless it has yet to ask for the candidate', () => {
   const hold = 'web is held back: web9 failed with the new values';
   const fleet = fleetOf(2).know('web0', 'held', { hold, kind: 'write' });

@@ -100,10 +100,7 @@ function obstacle(standings: readonly Standing[], { head }: Observation): Decisi
   const held = standings.flatMap(({ service }) =>
     service.queued.filter(({ condition }) => condition?.state === 'held' && condition.kind === 'candidate'),
   );
-  if (held.length > 0) {
-    const text = `${firstOf(held[0]?.name, held.length)} would get held values with the candidate: ${held[0]?.condition?.hold}. Write a fix or release the hold, then resume`;
-    return stop(head, 'pause', 'not-allowed', text);
-  }
+  if (held.length > 0) return heldBack(held, head);
   if (head.plan.requireHealthCheck !== true) return null;
   const unchecked = standings.flatMap(({ service }) => service.spare.filter(({ checked }) => checked !== true));
   if (unchecked.length === 0) return null;
@@ -120,6 +117,11 @@ function blockers(targets: readonly Pick<Target, 'service' | 'quota'>[]): readon
   return targets.flatMap(({ service: { active, spare, queued, excused, down }, quota }) =>
     (quota > active.length && spare.length > 0) || queued.length > 0 || (excused > 0 && active.length === 0) ? down : [],
   );
+}
+
+function heldBack(held: readonly Connected[], head: Observation['head']): Decision | null {
+  const text = `${firstOf(held[0]?.name, held.length)} would get held values with the candidate: ${held[0]?.condition?.hold}. Write a fix or release the hold, then resume`;
+  return stop(head, 'pause', 'not-allowed', text);
 }
 
 /** Waits, and pauses if nothing has happened for the plan's `timeout`. @param sinceMs the earliest start of that time */
@@ -205,6 +207,8 @@ export function progress(services: readonly Service[], timers: Timers, seen: Obs
   const queued = services.flatMap((service) => service.queued);
   const disconnected = downBeside(queued, seen.conditions ?? []);
   if (disconnected.length > 0) return blocked(downText(disconnected), 0, timers, seen);
+  const held = queued.filter(({ condition }) => condition?.state === 'held');
+  if (held.length > 0) return nowMs - timers.progress.atMs < planMs(head.plan.timeout) ? null : heldBack(held, head);
   // Whoever has the permits takes no part in this rollout, or is a client that names no process.
   if (queued.length > 0)
     return blocked(

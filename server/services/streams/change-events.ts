@@ -15,11 +15,12 @@ import type { StreamPosition } from './stream-position.ts';
  * @param after position of the stream after the command
  */
 export function commandEvents(rules: Rules, group: string, command: WatchCommand, after: StreamPosition): readonly StreamEvent[] {
-  const { position, actor, message, hlc } = command;
+  const { position, actor, message, hlc, publishes } = command;
   const changes = command.changes.filter((change): change is WatchEvent['changes'][number] => change.op !== 'rollback');
   rules.epoch();
   const isPaced = changes.some(({ namespace, key }) => rules.pacing(namespace, key === null ? undefined : [key]) !== null);
-  const data: WatchEvent = { version: formatVersion(group, position), changes, actor, message, hlc, ...(isPaced ? { paced: true } : {}) };
+  const pacing = { ...(isPaced && { paced: true }), ...(publishes && { publishes }) };
+  const data: WatchEvent = { version: formatVersion(group, position), changes, actor, message, hlc, ...pacing };
   const events: StreamEvent[] = changes.length === 0 ? [] : [{ event: 'change', id: after.token, data }];
   if (changes.length < command.changes.length) events.push({ event: 'rollout', id: after.token, data: { id: null } });
   return events;

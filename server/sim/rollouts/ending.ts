@@ -68,7 +68,7 @@ export class Ending {
 
   /** Every serving instance that lags is in the status, with a true reason. */
   async #checkStatus(): Promise<void> {
-    const { history } = this.#fleet;
+    const { history, deployments } = this.#fleet;
     const { data } = await this.#operator.client.restarts.status();
     for (const one of [...data.instances, ...(data.unavailable ?? [])]) kernel().log('status', describe(one));
     const named = data.unavailable?.map(({ name }) => name) ?? [];
@@ -77,7 +77,11 @@ export class Ending {
       const hasCandidate = history.active.some(({ key, value }) => program.values?.[key] === value);
       if (!program.isServing || service.driver === 'released' || hasCandidate) continue;
       const conditions = data.instances.filter((one) => one.name === name).map(({ condition }) => condition);
-      const isBlocked = this.#programs.some(({ pod, isServing }) => pod.service === service && !isServing && named.includes(pod.name));
+      // A pod that has just been killed is down too.
+      const isBlocked = deployments.some(
+        (one) =>
+          one.service === service && one.allPods.some((pod) => named.includes(pod.name) && one.instanceOf(pod)?.program.isServing !== true),
+      );
       const isHeld = data.holds.some((hold) => hold.service === service.name);
       const reasons = { fallback: true, held: isHeld, waiting: isBlocked };
       if (!conditions.some((condition) => reasons[condition]))

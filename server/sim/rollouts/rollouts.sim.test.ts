@@ -16,6 +16,12 @@ const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
   'the return from a candidate ends no hold of a write': [800_793, 900_900, 900_907, 901_121, 901_932],
   'a restart for a write beneath a candidate is not blamed on it': [700_130, 803_540],
   'an instance that never served with a candidate, or never got it, does not reject it': [803_622, 900_568, 900_869],
+  'the token of an agent includes no write that a layer lacks': [5530, 900_824],
+  'a fallback without a health check counts as down': [801_580, 801_641],
+  'a permit covers no second restart while others are down': [802_910, 900_909],
+  'an instance that has missed a rollout waits for a permit': [641, 900_368],
+  'a return to values that nobody waits for causes no hold': [800_517],
+  'a pod that has just been killed is a true cause': [800_602],
   'the checks keep to the conditions of the guide': [1946, 2217, 2330, 2341, 2392, 2468, 2796, 2846],
 };
 

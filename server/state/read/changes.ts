@@ -153,7 +153,9 @@ function commandOf<R extends AuditRecord>(
   }
   if (changes.length === 0) return null;
   const position = { term: first.term, index: auditPlace(first.id).index };
-  return { command: { position, changes, actor: first.actor, message, hlc: first.hlc }, bytes };
+  const isEmergency = rows.some(({ action }) => action === 'request.emergency');
+  const publishes = isEmergency ? undefined : rows.find(({ action }) => action === 'rollout.published')?.message.slice('#'.length);
+  return { command: { position, changes, actor: first.actor, message, hlc: first.hlc, ...(publishes && { publishes }) }, bytes };
 }
 
 export function readChanges<R extends AuditRecord>(source: ChangeSource<R>, query: Query<'changes'>): AnswerOf<'changes'> {

@@ -1,10 +1,10 @@
 /** A node's side of permits. It keeps the requests of instances open, and passes them to the coordinator in batches. */
-import type { PermitState } from '../../../../lib/contract/restarts.ts';
+import { type PermitState, isAvailability } from '../../../../lib/contract/restarts.ts';
 import { SILENT_MS } from '../../../../lib/contract/rollouts.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { onAbort } from '../../../../lib/kernel/on-abort.ts';
 import { ServiceError } from '../../../services/errors.ts';
-import { type Ask, type Batch, type BatchResponse, isAsking, isAvailability } from './messages.ts';
+import { type Ask, type Batch, type BatchResponse, isAsking } from './messages.ts';
 
 /** Pause between two batches while instances wait, and while requests keep arriving. */
 const POLL_MS = 100;
@@ -42,6 +42,8 @@ export interface OpenRequest {
   /** Requests with the same `subject` have the same claims. */
   readonly subject: string;
   readonly claims: () => Promise<Ask['claims']>;
+  /** Called before the response to a renewal if the other instances use up the limit. */
+  readonly onAtLimit?: () => void;
 }
 
 interface Pending extends OpenRequest {
@@ -183,10 +185,11 @@ export class PermitAgent {
     this.#epoch = response.epoch;
     // A coordinator up to 0.4.0 has no verdicts for these.
     for (const [id] of availabilities) this.#pending.get(id)?.settle('none');
-    for (const [id, state] of response.verdicts) {
+    for (const [id, state, isAtLimit] of response.verdicts) {
       const pending = this.#pending.get(id);
       if (pending === undefined) continue;
       pending.state = state;
+      if (isAtLimit === true) pending.onAtLimit?.();
       if (pending.ask.status === 'failed' && state === 'waiting') this.#unsent.set(id, pending.ask);
       else if (state !== pending.ask.status) pending.settle(state);
     }

@@ -54,6 +54,35 @@ test('a write needs no permit unless a policy paces it', async () => {
   expect([await say(bed, 'instance-1', 'requested'), await say(bed, 'instance-2', 'requested')]).toEqual(['none', 'none']);
 });
 
+test('a renewal says whether the other instances use up the limit', async () => {
+  const bed = await prepared(PACED);
+  const renew = async (): Promise<unknown> => {
+    const body = { sequence: ++sequence, status: 'switching', values: 'new', namespaces: [{ namespace: bed.n.name, keys: ['a'] }] };
+    const headers = { ...bed.headers('instance-1'), 'x-confman-service': 'web' };
+    return (await bed.n.bed.apis.apps[1]!.inject({ method: 'POST', url: '/api/v1/permits', headers, body })).json();
+  };
+  await expect.poll(renew, { timeout: 20_000 }).toEqual({ state: 'granted' });
+  await say(bed, 'instance-2', 'unready', { part: {} });
+  expect(await renew()).toEqual({ state: 'granted', atLimit: true });
+  await say(bed, 'instance-1', 'cancelled');
+  await say(bed, 'instance-2', 'ready', { part: {} });
+});
+
+test('the publication of a rollout names it, so that an instance which has missed it switches within the limit of its plan', async () => {
+  const bed = await prepared();
+  const instance = await bed.connect();
+  await bed.start({ stages: [100], bake: '1s', maxUnavailable: 2 });
+  await bed.until({ state: 'published' }, 'accepted');
+  expect((await bed.streams.get(instance)?.next(({ event }) => event === 'change'))?.data).toMatchObject({ publishes: '1' });
+  const part = { candidate: '1' };
+  await expect.poll(async () => say(bed, 'instance-1', 'requested', { part }), { timeout: 20_000 }).toBe('granted');
+  expect([await say(bed, 'instance-2', 'requested', { part }), await say(bed, 'instance-3', 'requested', { part })]).toEqual([
+    'granted',
+    'waiting',
+  ]);
+  for (const number of [3, 2, 1]) await say(bed, `instance-${number}`, 'cancelled', { part });
+});
+
 test('a failure holds back the rest and raises an alert, until an editor releases them', async () => {
   const bed = await held();
   const { n } = bed;

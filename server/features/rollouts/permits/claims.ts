@@ -1,12 +1,13 @@
 /** Finds the limits under which a switch falls, from the policies and rollouts as this node has applied them. */
 import { SERVICES_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import { MAX_UNAVAILABLE_DEFAULT, type MaxUnavailable } from '../../../../lib/contract/instances.ts';
+import { isAvailability } from '../../../../lib/contract/restarts.ts';
 import { type Plan, planMs } from '../../../../lib/contract/rollouts.ts';
 import type { NamespaceSwitch } from '../../../../lib/contract/schemas/restarts.ts';
 import type { Services } from '../../../services/context.ts';
 import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
 import type { Selections } from '../selections.ts';
-import { type Ask, type Claim, isAvailability } from './messages.ts';
+import type { Ask, Claim } from './messages.ts';
 
 type Sources = Pick<Services, 'engine' | 'rules'> & { readonly selections: Selections };
 
@@ -15,11 +16,12 @@ export function writeLimit({ rules }: Pick<Services, 'rules'>, namespace: string
   return rules.pacing(namespace, keys.length > 0 ? keys : ['', ...rules.folders(namespace)]);
 }
 
-/** The plan that paces a rollout and its rollback; null if none does. */
+/** The plan that paces a rollout and its rollback; null if none does. @param id after the publication, the number of its request */
 async function planOf({ rules, selections }: Sources, namespace: string, id: string, isLeft: boolean): Promise<Plan | null> {
-  const head = (await selections.current(namespace))?.rollout?.head;
+  const { head, number } = (await selections.current(namespace))?.rollout ?? {};
   // This node may lag, or the next rollout may have started.
-  if (head?.id !== id) return { maxUnavailable: MAX_UNAVAILABLE_DEFAULT, ...rules.rollout(namespace).plan };
+  if (head === undefined || (head.id !== id && String(number) !== id))
+    return { maxUnavailable: MAX_UNAVAILABLE_DEFAULT, ...rules.rollout(namespace).plan };
   return isLeft && head.immediate === true ? null : head.plan;
 }
 

@@ -139,6 +139,12 @@ test('a rollback stops only if no instance has returned in good health', () => {
   expect([proven.causes, unproven.causes]).toEqual([[], ['web-0 failed']]);
 });
 
+test('a failed return to other values than those that the rest wait for holds nobody back', () => {
+  const fleet = new Fleet('rollback', 3);
+  fleet.say([0], 'failed', { values: 'older' });
+  expect(fleet.causes).toEqual([]);
+});
+
 test('a new coordinator lets the holders renew before it grants anything', () => {
   const fleet = new Fleet('rollback', 8, GRACE_MS);
   fleet.pass(GRACE_MS - 1000, [7]);

@@ -4,13 +4,13 @@
  * `ticket.ts` has the states and invariants.
  */
 import { unavailableLimit } from '../../../../lib/contract/instances.ts';
-import { type HoldCause, type PermitState, holdText } from '../../../../lib/contract/restarts.ts';
+import { type HoldCause, type PermitState, holdText, isAvailability } from '../../../../lib/contract/restarts.ts';
 import { SILENT_MS } from '../../../../lib/contract/rollouts.ts';
 import { assert } from '../../../../lib/kernel/assert.ts';
 import type { Hold } from '../../../state/types.ts';
 import type { Condition } from '../observation.ts';
 import { Holds, type KnownHold } from './holds.ts';
-import { type Ask, type Batch, type Verdict, isAsking, isAvailability } from './messages.ts';
+import { type Ask, type Batch, type Verdict, isAsking } from './messages.ts';
 import { type Place, type Pool, type Ticket, add, availabilityKey, isQueued, isSameSwitch, keyOf, move, stateOf } from './ticket.ts';
 
 /** Time in which every holder renews its permit, also through another node. A new coordinator grants none before. */
@@ -83,7 +83,8 @@ export class Coordinator {
     this.#admit();
     const later = this.#outboxes.get(agent)?.verdicts ?? [];
     this.#outboxes.delete(agent);
-    return [...new Map([...states, ...later])];
+    const atLimit = new Set(asks.flatMap(([id, ask]) => (this.#isAtLimit(ask) ? id : [])));
+    return [...new Map([...states, ...later])].map(([id, state]) => (atLimit.has(id) ? [id, state, true] : [id, state]));
   }
 
   /** Expires leases. Call it at least once a second. */
@@ -228,11 +229,16 @@ export class Coordinator {
     else if (!ticket.places.some(({ pool }) => this.#changed.has(pool)) && this.#mayGo(ticket)) this.#move(ticket, 'offered');
   }
 
-  #hasRoom({ pool, claim }: Place): boolean {
+  #isAtLimit({ instance, status }: Ask): boolean {
+    return status === 'switching' && this.#tickets.get(instance)?.places.some((place) => !this.#hasRoom(place, 1)) === true;
+  }
+
+  /** @param own 1 if the instance itself is among the unavailable ones */
+  #hasRoom({ pool, claim }: Place, own = 0): boolean {
     const sizes = this.#sizes.get(pool.namespace);
     // Tickets outlast killed processes, so they give the size only of a service that takes no part in rollouts.
     const size = sizes === undefined ? 1 : (sizes.get(pool.service) ?? pool.members.size);
-    return pool.unavailable.size < unavailableLimit(claim.max, size);
+    return pool.unavailable.size < unavailableLimit(claim.max, size) + own;
   }
 
   #mayGo(ticket: Ticket): boolean {
@@ -286,6 +292,13 @@ export class Coordinator {
     return this.#holds.of(ask, [ask.values]).some(({ stored }) => stored === null) ? 'waiting' : 'none';
   }
 
+  /** Whether a hold on a digest would stop nobody. A new coordinator cannot tell. */
+  #isUnwanted(values: string, pool: Pool | undefined): boolean {
+    if (pool === undefined || this.#nowMs < this.#openMs) return false;
+    for (const { ask } of pool.queue) if (ask.values === values || ask.contains?.includes(values) === true) return false;
+    return true;
+  }
+
   /** Holds back the rest of a service. The failure of a candidate is left to its rollout. */
   #blame({ instance, name, callerId, service, values, claims, failure }: Ask, cause: HoldCause): void {
     if (claims.some(({ kind }) => kind === 'candidate')) return;
@@ -293,8 +306,7 @@ export class Coordinator {
     for (const { namespace, kind, keys = [] } of claims) {
       const pool = this.#pools.get(`${namespace}\n${service}`);
       // A rollback repairs something, so it stops only if no instance has returned in good health. One that was failing before proves nothing.
-      const goesOn =
-        kind === 'rollback' && (wasFailing || pool?.proven.has(values) === true || (pool?.queue.size === 0 && this.#nowMs >= this.#openMs));
+      const goesOn = kind === 'rollback' && (wasFailing || pool?.proven.has(values) === true || this.#isUnwanted(values, pool));
       if (goesOn || kind === 'candidate' || kind === 'unchanged') continue;
       const before = this.holds.length;
       this.#holds.add({ namespace, service, values, kind, instance, name, callerId, cause, failure: failure ?? null }, keys, this.#nowMs);

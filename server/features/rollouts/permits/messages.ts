@@ -1,12 +1,6 @@
 /** What nodes and the coordinator of permits tell each other. */
 import type { Failure, MaxUnavailable } from '../../../../lib/contract/instances.ts';
-import {
-  AVAILABILITIES,
-  type Availability,
-  type HoldKind,
-  type PermitState,
-  type SwitchStatus,
-} from '../../../../lib/contract/restarts.ts';
+import type { Availability, HoldKind, PermitState, SwitchStatus } from '../../../../lib/contract/restarts.ts';
 
 /** Methods of relayed requests. They are no HTTP methods, so only nodes can send them. */
 export const PERMITS_METHOD = 'PERMITS';
@@ -47,17 +41,14 @@ export interface Batch {
   readonly availabilities?: Batch['asks'];
 }
 
-export type Verdict = readonly [id: number, state: PermitState];
+/** `isAtLimit`: the request is a renewal, and the other instances that are unavailable use up the limit. */
+export type Verdict = readonly [id: number, state: PermitState, isAtLimit?: true];
 
 export interface BatchResponse {
   /** Another epoch means another coordinator, which knows none of the earlier requests. */
   readonly epoch: string;
   /** For the new requests, and for earlier ones whose state has changed. */
   readonly verdicts: readonly Verdict[];
-}
-
-export function isAvailability(status: Ask['status']): status is Availability {
-  return AVAILABILITIES.some((one) => one === status);
 }
 
 export function isAsking(status: Ask['status']): boolean {

@@ -56,7 +56,10 @@ export async function requestPermit(
     waits ? Math.min(call.consistency.maxWaitMs ?? Infinity, PERMIT_POLL_MS) : 0,
   );
   const returning = namespaces.flatMap(({ namespace, leaves }) => (leaves === undefined ? [] : namespace));
-  return { state: await agent.request({ ask, waitMs, gone: call.gone(), returning, subject: JSON.stringify(namespaces), claims }) };
+  let atLimit: true | undefined;
+  const onAtLimit = (): void => void (atLimit = true);
+  const state = await agent.request({ ask, waitMs, gone: call.gone(), returning, subject: JSON.stringify(namespaces), claims, onAtLimit });
+  return { state, atLimit };
 }
 
 function toHold(row: HoldRow): RestartHold {

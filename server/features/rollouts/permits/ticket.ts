@@ -18,9 +18,9 @@
  * 2. A ticket is offered only while fewer instances are unavailable than each of its pools allows.
  * 3. A ticket is offered only while no hold applies to it.
  */
-import type { PermitState } from '../../../../lib/contract/restarts.ts';
+import { type PermitState, isAvailability } from '../../../../lib/contract/restarts.ts';
 import { assert } from '../../../../lib/kernel/assert.ts';
-import { type Ask, type Claim, isAvailability } from './messages.ts';
+import { type Ask, type Claim } from './messages.ts';
 
 /** The instances of one service in one namespace. An instance may have two tickets, so the maps count tickets by instance. */
 export interface Pool {
