@@ -22,13 +22,17 @@ function differs(a: Snapshot, b: Snapshot, key: string): boolean {
   return one?.value !== other?.value || one?.type !== other?.type;
 }
 
+function publicationSince(before: Snapshot, after: Snapshot): string | undefined {
+  return before.publication === after.publication ? undefined : after.publication;
+}
+
 function switchOf(from: Snapshot, to: Snapshot, uses: Switch['uses']): NamespaceSwitch | null {
   const { namespace } = to;
   const [before, after] = [publishedOf(from), publishedOf(to)];
   // A return to an earlier state tries no write.
   const mayBePaced = (before.pacedChanges ?? -1) < (after.pacedChanges ?? Infinity);
   const isSameRollout = from.rollout?.id === to.rollout?.id;
-  const publication = before.publication === after.publication ? undefined : after.publication;
+  const publication = publicationSince(before, after);
   if (from === to || (isSameRollout && !mayBePaced && publication === undefined)) return null;
   const changed = [...new Set([...from.entries.keys(), ...to.entries.keys()])].filter(
     (key) => differs(from, to, key) && (uses?.(namespace, key) ?? true),

@@ -84,7 +84,8 @@ export class Coordinator {
     const later = this.#outboxes.get(agent)?.verdicts ?? [];
     this.#outboxes.delete(agent);
     const atLimit = new Set(asks.flatMap(([id, ask]) => (this.#isAtLimit(ask) ? id : [])));
-    return [...new Map([...states, ...later])].map(([id, state]) => (atLimit.has(id) ? [id, state, true] : [id, state]));
+    const latest = new Map([...states, ...later].map(([id, state]) => [id, state]));
+    return [...latest].map(([id, state]) => (atLimit.has(id) ? [id, state, true] : [id, state]));
   }
 
   /** Expires leases. Call it at least once a second. */

@@ -19,7 +19,7 @@ async function afterWrites(isLagging: boolean) {
   const view = await createClient({
     endpoints: [leader],
     key: apis.adminKey,
-    fetch: async (url, init) => fetch(url.includes('/watch?namespace=shop') ? url.replace(leader, follower) : url, init as RequestInit),
+    fetch: async (url, init) => fetch(url.includes('/watch?namespace=shop') ? url.replace(leader, follower) : url, init),
   }).subscribe('shop', { rollouts: false });
   onTestFinished(async () => {
     view.close();
