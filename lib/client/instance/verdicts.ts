@@ -168,7 +168,7 @@ export function fail<W extends Wanted>(before: Supervisor<W>, failure: Failure, 
     // If the last known good values fail too, the published ones may not be to blame. They are retried once the program has recovered.
     const isInDoubt = !evidence.isProven && options.keepsFallback !== true;
     // Without a permit of its own, a recovery would withdraw the failure of the published values.
-    return [{ ...failed, isBlamed: before.isBlamed || before.permit?.state === 'used', knownBad: { ...knownBad, isInDoubt } }, effects];
+    return [{ ...failed, isBlamed: before.isBlamed || hasUsedPermit(before), knownBad: { ...knownBad, isInDoubt } }, effects];
   }
   if (!fallsBack) return [failed, effects];
   const origin = state.isHeld && lastKnownGood !== null ? { ran: lastKnownGood, isReturning: true } : null;

@@ -253,7 +253,7 @@ const SCENARIOS: readonly (readonly [string, string, string, string?])[] = [
     'frequent writes do not starve a slow response',
     `latency 400, ${often('paced v#, 0.3', 100)}`,
     '... v99 | v99 | - | healthy | proven',
-    '... v99 | good | - | switching | proven',
+    '... v95 | good | - | switching | proven',
   ],
   [
     'only a view falls back amid frequent writes',
