@@ -21,6 +21,7 @@ const PROGRAMS = programsOf(ETCD);
 
 /** Whether this machine can run etcd. If not, `npm test` reports how many tests were left out, by the title of their `runIf`. */
 export const hasEtcd = PROGRAMS !== null;
+export const ETCD_PROGRAM = join(PROGRAMS ?? '', ETCD.program);
 
 interface Member {
   readonly name: string;
@@ -128,7 +129,7 @@ export class EtcdServer {
   }
 
   /** Starts the process, and waits until it answers. */
-  async boot(): Promise<void> {
+  async boot(program: string = ETCD_PROGRAM): Promise<void> {
     if (PROGRAMS === null) throw new Error('etcd is not installed');
     const { insecure = false } = this.#options;
     const security = {
@@ -153,7 +154,7 @@ export class EtcdServer {
       ...this.#options.flags,
     };
     const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-    const child = spawn(join(PROGRAMS, ETCD.program), args, { cwd: this.#dir, stdio: ['ignore', 'ignore', 'pipe'] });
+    const child = spawn(program, args, { cwd: this.#dir, stdio: ['ignore', 'ignore', 'pipe'] });
     this.#process = child;
     await waitForOutput(child, /serving .*client/);
   }
