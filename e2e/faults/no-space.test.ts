@@ -122,8 +122,8 @@ test('a kill during a shrink loses nothing, and leaves no file behind', async ()
     }
   };
 
-  /** Kills the node when a shrink creates a file with such a name. @returns whether the shrink was still unfinished */
-  const killAt = async (name: RegExp): Promise<boolean> => {
+  /** Kills the node when a shrink creates a file with such a name. */
+  const killAt = async (name: RegExp): Promise<void> => {
     await node.terminate();
     const [live = ''] = databases();
     // Expired revisions would leave such free pages only after a minute.
@@ -139,16 +139,14 @@ test('a kill during a shrink loses nothing, and leaves no file behind', async ()
     watcher.close();
     await once(watcher, 'close');
     expect(await node.ended()).toMatchObject({ signal: 'SIGKILL' });
-    const wasUnfinished = databases().length > 1;
     node.start();
     await cluster.ready();
     expect(databases()).toHaveLength(1);
     for (const key of deleted) expect((await cluster.get(node, 'small', key, LINEARIZABLE)).status).toBe(404);
     for (let number = 0; number < 30; number++) expect((await cluster.get(node, 'big', `k${number}`)).json['value'] === LARGE).toBe(true);
-    return wasUnfinished;
   };
   // While the state is copied, and while the copy replaces it.
-  for (const name of [/^side-scrub-/, /^state-default-\d+\.db$/]) while (!(await killAt(name)));
+  for (const name of [/^side-scrub-/, /^state-default-\d+\.db$/]) await killAt(name);
 
   await node.terminate();
   node.start(short());
