@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
-import type { PeerTransport } from '../../peers/types.ts';
+import { PeerError, type PeerTransport } from '../../peers/types.ts';
 import { RawNode } from '../../raft/raw-node.ts';
 import type { Message, RaftStorage, SnapMessage, SnapshotMetadata } from '../../raft/types.ts';
 import { packEnvelope, unpackEnvelope } from '../../node/envelope.ts';
@@ -38,7 +38,8 @@ function core(id: string, term: number): { readonly node: RawNode; install(snaps
  * A sender of snapshots whose copies are at `copy`. Each question for the term in which its node leads gets the next one of `leads`.
  * Returns the sender with a record of what it did.
  */
-function sender(copy: SnapshotMetadata, leads: readonly (number | null)[]) {
+function sender(copy: SnapshotMetadata, leads: readonly (number | null)[], refusal?: string) {
+  const pauses: number[] = [];
   const streams: SnapMessage[] = [];
   const reports: boolean[] = [];
   let [copies, disposed] = [0, 0];
@@ -46,6 +47,7 @@ function sender(copy: SnapshotMetadata, leads: readonly (number | null)[]) {
   const transport = {
     sendStream: async (_to: string, meta: Uint8Array) => {
       streams.push((unpackEnvelope(meta).header as SnapshotStreamHeader).message);
+      if (refusal !== undefined) throw new PeerError('remote', refusal, 'refused');
       return new Uint8Array(0);
     },
   };
@@ -59,7 +61,7 @@ function sender(copy: SnapshotMetadata, leads: readonly (number | null)[]) {
     transport: transport as unknown as PeerTransport,
     storage: storage as unknown as StateStorage,
     logger: () => undefined,
-    runtime: { after: (_ms, run) => (run(), () => undefined) },
+    runtime: { after: (ms, run) => (pauses.push(ms), run(), () => undefined) },
     leads: () => terms.shift() ?? null,
     done: (_group, _peer, ok) => void reports.push(ok),
   });
@@ -67,7 +69,7 @@ function sender(copy: SnapshotMetadata, leads: readonly (number | null)[]) {
     made.send('default', message);
     await vi.waitUntil(() => !made.busy);
   };
-  return { made, send, streams, reports, copies: () => copies, disposed: () => disposed };
+  return { made, send, streams, reports, pauses, copies: () => copies, disposed: () => disposed };
 }
 
 describe('a copy that is of a later term than the message that announced it', () => {
@@ -123,4 +125,13 @@ test('one copy serves a follower for which it was asked again, in a later term, 
   made.send('default', { ...announced, term: 6 });
   await vi.waitUntil(() => !made.busy);
   expect([reports, copies()]).toEqual([[true], 1]);
+});
+
+test.each([
+  ['no-replica', 1000],
+  ['no-space', 15_000],
+])('after the refusal %s, the state is copied again in %i ms', async (refusal, pauseMs) => {
+  const { send, reports, pauses } = sender(announced.snapshot, [5, 5], refusal);
+  await send(announced);
+  expect([reports, pauses]).toEqual([[false], [pauseMs]]);
 });

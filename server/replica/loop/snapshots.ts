@@ -4,7 +4,7 @@
  * the copy, which may be newer than the one that the core asked for (rule R12).
  */
 import type { SnapMessage } from '../../raft/types.ts';
-import { type IncomingStream, PeerReplyError, type PeerTransport } from '../../peers/types.ts';
+import { type IncomingStream, PeerError, PeerReplyError, type PeerTransport } from '../../peers/types.ts';
 import { nameOfPeer } from '../../node/peer-name.ts';
 import { packEnvelope, unpackEnvelope } from '../../node/envelope.ts';
 import type { Logger, Runtime } from '../../node/runtime.ts';
@@ -21,6 +21,8 @@ export interface SnapshotStreamHeader {
 
 /** Pause before another snapshot is sent to a receiver that has refused one. */
 const RETRY_MS = 1_000;
+/** The same for a receiver without disk space, which lasts until an operator acts. */
+const NO_SPACE_RETRY_MS = 15_000;
 
 export interface SnapshotSenderOptions {
   readonly transport: PeerTransport;
@@ -75,29 +77,30 @@ export class SnapshotSender {
     const [key, { group, message }] = first.value;
     this.#waiting.delete(key);
     this.#busy = true;
-    let ok = false;
+    let retryMs: number | null = null;
     try {
       await this.#copyAndSend(group, message);
-      ok = true;
       this.#sent += 1;
       // The core has asked again in a later term. It will ask once more if the peer still needs a snapshot.
       this.#waiting.delete(key);
     } catch (error) {
       this.#options.logger('warn', 'snapshot-not-sent', { group, to: message.to, error: String(error) });
+      retryMs = error instanceof PeerError && error.code === 'no-space' ? NO_SPACE_RETRY_MS : RETRY_MS;
     }
     this.#busy = false;
     if (this.#stop.signal.aborted) return;
-    this.#report(key, group, message.to, ok);
+    this.#report(key, group, message.to, retryMs);
     void this.#next();
   }
 
-  #report(key: string, group: string, peer: string, ok: boolean): void {
+  /** @param retryMs null if the snapshot has arrived */
+  #report(key: string, group: string, peer: string, retryMs: number | null): void {
     const { runtime, done } = this.#options;
-    if (ok) return done(group, peer, true);
+    if (retryMs === null) return done(group, peer, true);
     // If another snapshot is waiting for this peer, only that one is reported.
     if (this.#waiting.has(key)) return;
     // A receiver that refuses a snapshot would also refuse the next one, a heartbeat later, and each attempt copies the whole state.
-    runtime.after(RETRY_MS, () => done(group, peer, false));
+    runtime.after(retryMs, () => done(group, peer, false));
   }
 
   async #copyAndSend(group: string, asked: SnapMessage): Promise<void> {
