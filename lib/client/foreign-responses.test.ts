@@ -65,6 +65,7 @@ const json = (body: unknown, status = 200): Response => Response.json(body, { st
 const GATEWAYS: Readonly<Record<string, (request: unknown) => Response>> = {
   'an object': () => json({ status: 'ok', message: 'no route', code: 200, path: '/api', id: 'r-1' }),
   'an echo of the request': (request) => json({ request, json: { items: [], revision: 1, key: 'k', value: 'v' } }, 201),
+  'its name and version': () => json({ name: 'gateway', version: '1.2.3' }),
   'an array': () => json([]),
   null: () => json(null),
   'an empty 200': () => new Response(''),
@@ -84,9 +85,10 @@ describe.each(Object.entries(GATEWAYS))('a gateway that responds with %s', (_nam
   });
 });
 
-test('a 304 is an outage unless the request is conditional', async () => {
+test('a 304 is an outage unless the request is a conditional read', async () => {
   const { config } = clientWith(async () => new Response(null, { status: 304 }));
   await expect(config.put('app', 'k', { value: 'v' })).rejects.toMatchObject({ code: 'invalid-answer' });
+  await expect(config.put('app', 'k', { value: 'v' }, { ifNoneMatch: '*' })).rejects.toMatchObject({ code: 'invalid-answer' });
   expect((await config.getIfChanged('app', 'k', '1:1')).data).toBeNull();
 });
 
@@ -126,7 +128,7 @@ describe('behind a proxy that drops the headers', () => {
     const responding = (kind: number): ConfmanClient =>
       clientWith(async (target, { method }) => {
         successes = successesOf(method, target);
-        return json(Object.fromEntries((successes[kind] ?? []).map((field) => [field, []])));
+        return json(Object.fromEntries((successes[kind] ?? []).map((field) => [field, field === 'version' ? '1:1' : []])));
       });
     const outcomes: string[] = [];
     do outcomes.push(await invoke(responding(outcomes.length), name).then(() => 'accepted', String));

@@ -39,7 +39,7 @@ export interface HttpParts {
 }
 
 /**
- * Sends a request and returns its JSON object; null for the 304 of a conditional request. A gateway may send a success of its own, so the
+ * Sends a request and returns its JSON object; null for the 304 of a conditional read. A gateway may send a success of its own, so the
  * response needs a token or the field `expects`.
  *
  * @throws ConfmanError for every other response
@@ -51,7 +51,8 @@ export async function attemptOnce(parts: HttpParts, attempt: Attempt, expects: s
     const body = await answer.text();
     observe(parts, answer);
     const data = answer.status < 300 ? parseObject(body) : null;
-    if (data === null ? answer.status === 304 && 'if-none-match' in attempt.headers : hasToken(answer) || Object.hasOwn(data, expects))
+    const isUnchanged = answer.status === 304 && attempt.method === 'GET' && 'if-none-match' in attempt.headers;
+    if (data === null ? isUnchanged : hasToken(answer) || hasField(data, expects))
       return { body, data, meta: metaOfAnswer(answer, attempt.endpoint, attempt.number) };
     throw errorOfAnswer(answer.status, body, detailsOf(parts, answer, attempt));
   } catch (error) {
@@ -59,6 +60,12 @@ export async function attemptOnce(parts: HttpParts, attempt: Attempt, expects: s
   } finally {
     limit.close();
   }
+}
+
+/** Gateways state their own name and version, so those two fields count only in Confman's form. */
+function hasField(data: Readonly<Record<string, unknown>>, field: string): boolean {
+  if (field === 'version') return /\d:\d+$/.test(String(data[field]));
+  return Object.hasOwn(data, field) && (field !== 'name' || Object.keys(data).length === 1);
 }
 
 export interface OpenStream {

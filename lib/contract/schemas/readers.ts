@@ -86,6 +86,7 @@ export const ReportReaderRequest = z
   .meta({ id: 'ReportReaderRequest' });
 export type ReportReaderRequest = z.infer<typeof ReportReaderRequest>;
 
+/** Clients recognise it by having no other field. */
 export const ReportReaderAnswer = z.object({ name: z.string() }).meta({ id: 'ReportReaderAnswer' });
 export type ReportReaderAnswer = z.infer<typeof ReportReaderAnswer>;
 
