@@ -138,6 +138,10 @@ export class SqliteStateReader implements StateReader {
     return this.#find?.advance(rows, isOver) ?? { isMore: false, newest: 0 };
   }
 
+  pauseIndex(): void {
+    this.#find?.pause();
+  }
+
   close(): void {
     this.#find?.close();
     if (this.#owned) this.#connection.sqlite.close();

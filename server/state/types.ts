@@ -556,5 +556,7 @@ export interface StateReader {
   termAt(index: number): number | 'below-floor' | 'not-applied';
   /** Indexes up to `rows` more rows of each kind, if there is an index beside the state, and begins no other row once `isOver` says so. */
   advanceIndex?(rows: number, isOver: () => boolean): IndexProgress;
+  /** Called instead while the disk is short. Removes the index if it keeps the space of values that are gone. */
+  pauseIndex?(): void;
   close(): void;
 }

@@ -116,7 +116,10 @@ export class ScanServer {
     const isOver = (): boolean => performance.now() - startedMs > INDEX_MS;
     // An open connection would keep the disk blocks of a removed state and of its index.
     for (const path of this.#readers.keys()) if (!this.#exists(path)) this.#close(path);
-    if (!this.#hasSpace()) return this.#later(INDEX_IDLE_MS);
+    if (!this.#hasSpace()) {
+      for (const reader of this.#readers.values()) reader.pauseIndex?.();
+      return this.#later(INDEX_IDLE_MS);
+    }
     let newest = 0;
     let isMore = false;
     for (const reader of this.#readers.values()) {

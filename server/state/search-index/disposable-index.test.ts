@@ -93,3 +93,18 @@ test('an index that fails while it is used leaves all answers as they are, and i
     reader.close();
   });
 });
+
+test('an index that cannot return its free pages, as those of 0.4.0, is begun anew', () => {
+  withState((open, path) => {
+    open().close();
+    const run = (sql: string): unknown => {
+      const index = new Database(path);
+      const mode: unknown = index.exec(sql).pragma('auto_vacuum', { simple: true });
+      index.close();
+      return mode;
+    };
+    expect(run('PRAGMA auto_vacuum = NONE; VACUUM')).toBe(0);
+    open().close();
+    expect(run('')).toBe(1);
+  });
+});

@@ -11,6 +11,8 @@ import { type EventFilter, SearchIndex, type IndexProgress } from './search-inde
 
 /** Number of calls of `advance` for which an index that failed is left alone. While nothing else happens, one comes every second. */
 const REST_CALLS = 600;
+/** Texts that one call of `pause` checks. */
+const PAUSE_ROWS = 2000;
 const NOTHING: IndexProgress = { isMore: false, newest: 0 };
 
 /** Number that differs after each start of the operating system; 0 if this system does not tell its starts apart. */
@@ -34,7 +36,8 @@ function openIndex(state: Connection, path: string): SearchIndex {
   const synchronous = start === 0 ? 'NORMAL' : 'OFF';
   try {
     const { sqlite, mark } = connectIndex(path, synchronous);
-    if (mark === start) return new SearchIndex(state, sqlite);
+    // Files of 0.4.0 and older never shrink.
+    if (mark === start && sqlite.pragma('auto_vacuum', { simple: true }) === 1) return new SearchIndex(state, sqlite);
     sqlite.close();
   } catch {
     // The file is damaged.
@@ -77,6 +80,11 @@ export class DisposableIndex {
       if (this.#rest <= 0) this.#open();
     }
     return this.#unlessItFails((index) => index.advance(rows, isOver)) ?? NOTHING;
+  }
+
+  /** Called instead of `advance` while the disk is short. Deleting texts needs space at first, so an index with stale ones is removed. */
+  pause(): void {
+    if (this.#unlessItFails((index) => index.findsStaleText(PAUSE_ROWS)) === true) this.#giveUp();
   }
 
   /** As in `SearchIndex`; also null if there is no index now. */

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { Database } from '../../sqlite/driver.ts';
@@ -148,6 +148,20 @@ describe('the index beside a state', () => {
       expect([count('texts'), found(reader, 'last')]).toEqual([1, ['a last']]);
       expect(fileBytes()).toBeLessThan(Math.max(...sizes) / 4);
       index.close();
+    });
+  });
+
+  test('is removed during a pause, once it has texts that the state has not', () => {
+    withIndex((h, reader, path) => {
+      h.run(write('a', [put('gone', 'needle'), put('kept', 'needle')]));
+      while (reader.advanceIndex(500).isMore);
+      h.run(write('a', [del('gone')]));
+      reader.pauseIndex();
+      expect(existsSync(`${path}-find`)).toBe(true);
+      h.log.ms += 1000;
+      h.run({ ...EXPIRE_NOTHING, revisionsPerKey: 1 });
+      reader.pauseIndex();
+      expect([existsSync(`${path}-find`), found(reader, 'needle')]).toEqual([false, ['a kept']]);
     });
   });
 

@@ -207,16 +207,25 @@ export class SearchIndex {
    * @returns whether any was removed
    */
   #sweep(seenRevision: number, rows: number): boolean {
+    const missing = this.#nextMissing(seenRevision, rows);
+    this.#drop(missing);
+    return missing.length > 0;
+  }
+
+  /** Continues the sweep without writing. @returns whether it has found a text that the state no longer has */
+  findsStaleText(rows: number): boolean {
+    return this.#nextMissing(this.seenRevision, rows).length > 0;
+  }
+
+  #nextMissing(seenRevision: number, rows: number): readonly number[] {
     if (this.#sweepBelow === 0) {
       const version: unknown = this.#stateVersion.get();
-      if (version === this.#sweptVersion) return false;
+      if (version === this.#sweptVersion) return [];
       [this.#sweptVersion, this.#sweepBelow] = [version, seenRevision + 1];
     }
     const ids = this.#indexedBelow.all(this.#sweepBelow * PIECES_MAX, rows) as readonly number[];
     this.#sweepBelow = ids[rows - 1] ?? 0;
-    const missing = this.#missing.all(JSON.stringify(ids)) as readonly number[];
-    this.#drop(missing);
-    return missing.length > 0;
+    return this.#missing.all(JSON.stringify(ids)) as readonly number[];
   }
 
   #drop(revisions: readonly number[]): void {
