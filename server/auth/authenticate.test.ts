@@ -11,7 +11,11 @@ function withKeys(used: (id: string) => void = () => undefined): {
   readonly authenticator: Authenticator;
 } {
   const table = new Map<string, ApiKeyRow>();
-  const keys = { bySecretHash: (hash: string) => ({ row: table.get(hash) ?? null, applied }), seeded: () => true };
+  const keys = {
+    bySecretHash: (hash: string) => ({ row: table.get(hash) ?? null, applied }),
+    byId: (id: string) => ({ row: [...table.values()].find((row) => row.id === id) ?? null, applied }),
+    seeded: () => true,
+  };
   return { table, authenticator: new Authenticator({ keys, nowMs: () => 0, used } as unknown as AuthenticatorOptions) };
 }
 
@@ -55,4 +59,12 @@ test('counts each use of a key, also of one that was found before', () => {
   authenticator.authenticate(credentials);
   authenticator.authenticate(credentials);
   expect(used).toEqual(['one', 'one']);
+});
+
+test('a key is in use while its stream is open', () => {
+  const used: string[] = [];
+  const { table, authenticator } = withKeys((id) => void used.push(id));
+  table.set(hashSecret('confman_one'), keyOf('one', 'confman_one'));
+  const found = authenticator.authenticate({ apiKey: 'confman_one', authorization: undefined, cookie: undefined });
+  expect([found.kind === 'known' && authenticator.refresh(found.principal)?.keyId, used]).toEqual(['one', ['one', 'one']]);
 });

@@ -154,6 +154,7 @@ export class Authenticator {
     }
     const { row, applied } = this.#options.keys.byId(by?.key ?? keyId);
     if (row === null || !this.#inForce(row)) return null;
+    this.#options.used(row.id);
     const found = this.#holderOf(row, via, expiresAtMs, applied);
     return found.kind === 'known' ? found.principal : null;
   }
