@@ -67,9 +67,14 @@ interface Declared {
   readonly process?: string | undefined;
 }
 
+/** Limits count for `keyId`. `ownerId` differs from it after a key rotation. */
+export interface InstanceCaller extends Pick<Principal, 'keyId' | 'name'> {
+  readonly ownerId?: string | undefined;
+}
+
 /** Binds the id that an instance has chosen to its caller, so that nobody else can report for it. */
 export function instanceOf(
-  { keyId, name: caller }: Pick<Principal, 'keyId' | 'name'>,
+  { keyId, ownerId = keyId, name: caller }: InstanceCaller,
   id: string | undefined,
   name: string,
   { service, traits, process }: Declared = {},
@@ -79,7 +84,7 @@ export function instanceOf(
   if (service !== undefined && !SERVICE_NAME.test(service))
     throw new ServiceError('invalid-parameter', 'X-Confman-Service must be 1 to 128 letters, digits and characters of "_.:@/+-"');
   const has = (trait: Trait): boolean => (traits ?? '').split(',').some((one) => one.trim() === trait);
-  const bound = (own: string): string => hash('sha256', `${keyId}\n${own}`, 'base64url').slice(0, 22);
+  const bound = (own: string): string => hash('sha256', `${ownerId}\n${own}`, 'base64url').slice(0, 22);
   return {
     instance: bound(id),
     name,

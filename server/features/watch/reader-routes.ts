@@ -7,7 +7,6 @@ import { requireSubscriber } from '../../services/rules/links.ts';
 import { listReaders } from './list-readers.ts';
 import { plainAnswer } from '../../http/response.ts';
 import { header } from '../../http/request-context.ts';
-import type { Principal } from '../../auth/principal.ts';
 import type { ApiRuntime } from '../../http/runtime.ts';
 import type { Call } from '../../services/call.ts';
 import type { ApiRequest } from '../../http/exchange.ts';
@@ -16,14 +15,14 @@ import { FIRST_KEY_HEADER, SERVICE_HEADER } from '../../../lib/contract/instance
 import { CONTAINS_HEADER } from '../../../lib/contract/restarts.ts';
 import { Permit, PermitRequest } from '../../../lib/contract/schemas/restarts.ts';
 import { requestPermit } from '../rollouts/permits/service.ts';
-import { instanceOf } from '../rollouts/instances.ts';
+import { type InstanceCaller, instanceOf } from '../rollouts/instances.ts';
 import { reportRollout } from '../rollouts/control.ts';
 import { rolloutRoute } from '../rollouts/runtime.ts';
 
 export const FIRST_KEY_DOC = { 'X-Confman-First-Key': 'After a key rotation: SHA-256 of the API key with which the instance has started' };
 
 /** The caller to whom the ids of an instance are bound. After a key rotation it is still the first one, whose key's hash no route reveals. */
-export function ownerOf(api: ApiRuntime, request: ApiRequest, { principal }: Call): Pick<Principal, 'keyId' | 'name'> {
+export function ownerOf(api: ApiRuntime, request: ApiRequest, { principal }: Call): InstanceCaller {
   const hash = header(request.raw, FIRST_KEY_HEADER);
   if (hash === undefined) return principal;
   if (!/^[0-9a-f]{64}$/.test(hash))
@@ -36,7 +35,7 @@ export function ownerOf(api: ApiRuntime, request: ApiRequest, { principal }: Cal
     throw new ServiceError('node-not-ready', 'this node is behind, and may not know the first API key of the instance yet', {
       retryAfterMs: 1000,
     });
-  return { keyId: keyId ?? principal.keyId, name: principal.name };
+  return { keyId: principal.keyId, ownerId: keyId ?? undefined, name: principal.name };
 }
 
 /** Name of the reader: its own if that is valid, otherwise that of its API key. A bad name never fails a read. */

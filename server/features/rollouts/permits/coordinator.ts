@@ -159,6 +159,9 @@ export class Coordinator {
     const isRepeated = known !== undefined && isSameSwitch(known.ask, ask);
     if (isRepeated && continues(known, status)) {
       for (const [at, place] of known.places.entries()) place.claim = claims[at] ?? place.claim;
+      // The caller changes when an instance rotates its API key.
+      add(this.#perCaller, known.ask.callerId, -1);
+      add(this.#perCaller, ask.callerId, 1);
       return Object.assign(known, { ask, replyTo, heardMs: nowMs });
     }
     const places = claims.map((claim) => ({ claim, pool: this.#join(claim.namespace, ask), isCanary: false }));
