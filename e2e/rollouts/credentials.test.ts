@@ -24,6 +24,7 @@ async function clientsOf(fleet: Fleet, node: NodeProcess, credential: Readonly<R
   Object.assign(fleet.env, { CONFMAN_KEY: '', CONFMAN_ENDPOINT: node.url, ...credential });
   writeFileSync(join(fleet.folder, 'v.tpl'), '{{ config.v }} {{ config.other }}');
   await fleet.client.config.put(fleet.namespace, 'other', { value: 'before' });
+  await fleet.client.config.get(fleet.namespace, 'other', { node: node.id });
   const flags = ['--service', 'web', '--min-uptime', '100ms'];
   fleet.spawn('run', [...flags, '--', 'sh', '-c', 'echo "$V $OTHER"; exec cat']);
   fleet.spawn('render', [...flags, 'v.tpl:v.txt:true']);
