@@ -162,7 +162,10 @@ export class Promises {
   #checkHeld(program: Program, values: Values): void {
     const { name, service } = program.pod;
     if (this.#fleet.network.hadOutage(kernel().nowMs - lagMs(service) - PATIENCE_MS)) return;
-    const held = this.#pastOf(program).held.find(
+    const { held: all, before } = this.#pastOf(program);
+    // One that fails with a candidate has nothing else to return to.
+    if (program.isHarmed && before !== null && describe(before.values) === describe(values)) return;
+    const held = all.find(
       (one) => one.atMs > this.releasedMs + TRANSIT_MS && Object.entries(one.values).every(([key, value]) => values[key] === value),
     );
     if (held !== undefined) kernel().fail(`hold: ${name} was held back from ${describe(held.values)}, and gets that without a release`);
