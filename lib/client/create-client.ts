@@ -123,7 +123,7 @@ export class ConfmanClient {
           method: 'GET',
           path: `/api/v1/configs${query({ prefix, search, in: where, values, limit, cursor })}`,
           options,
-          expects: 'items',
+          expects: 'nextCursor',
         }),
       options.cursor,
     );
@@ -139,7 +139,7 @@ export class ConfmanClient {
           method: 'GET',
           path: `/api/v1/audit${query({ ...auditFilter(options), subtree, limit, cursor })}`,
           options,
-          expects: 'items',
+          expects: 'nextCursor',
         }),
       );
       const items = answer.data.items.filter(({ namespace }) => isMeant(options, namespace));

@@ -85,6 +85,11 @@ describe.each(Object.entries(GATEWAYS))('a gateway that responds with %s', (_nam
   });
 });
 
+test.each(['subscribe', 'config.list', 'namespaces.list', 'keys.list'])('an empty list of a gateway is an outage for %s', async (name) => {
+  const client = clientWith(async () => json({ items: [] }));
+  await expect(invoke(client, name)).rejects.toMatchObject({ code: 'invalid-answer' });
+});
+
 test('a 304 is an outage unless the request is a conditional read', async () => {
   const { config } = clientWith(async () => new Response(null, { status: 304 }));
   await expect(config.put('app', 'k', { value: 'v' })).rejects.toMatchObject({ code: 'invalid-answer' });

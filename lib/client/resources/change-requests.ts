@@ -59,7 +59,7 @@ export class ChangeRequests {
           method: 'GET',
           path: path + query({ prefix, state, waitingFor, limit, cursor }),
           options,
-          expects: 'items',
+          expects: 'nextCursor',
         }),
       options.cursor,
     );

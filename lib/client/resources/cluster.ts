@@ -144,7 +144,13 @@ export class Keys {
     const { limit } = options;
     return new Listing(
       (cursor) =>
-        this.#exchange.call({ kind: 'read', method: 'GET', path: `/api/v1/keys${query({ limit, cursor })}`, options, expects: 'items' }),
+        this.#exchange.call({
+          kind: 'read',
+          method: 'GET',
+          path: `/api/v1/keys${query({ limit, cursor })}`,
+          options,
+          expects: 'nextCursor',
+        }),
       options.cursor,
     );
   }

@@ -51,7 +51,7 @@ export class Config {
           method: 'GET',
           path: `${namespacePath(namespace)}/config${query({ prefix, values, at, limit, cursor })}`,
           options,
-          expects: 'items',
+          expects: 'nextCursor',
           cacheable: options.restricted === undefined,
         }),
       options.cursor,
@@ -153,7 +153,7 @@ export class Config {
           method: 'GET',
           path: `${entryPath(namespace, key)}/history${query({ limit, cursor })}`,
           options,
-          expects: 'items',
+          expects: 'nextCursor',
         }),
       options.cursor,
     );
@@ -172,7 +172,7 @@ export class Config {
           method: 'GET',
           path: `${namespacePath(namespace)}/deleted${query({ prefix, limit, cursor })}`,
           options,
-          expects: 'items',
+          expects: 'nextCursor',
         }),
       options.cursor,
     );

@@ -24,7 +24,7 @@ export class Inheritance {
   /** Lists the entries that a namespace inherits, including those that it overrides. Their `namespace` is their origin. */
   async list(namespace: string, { key, prefix, values, layers, ...options }: InheritedOptions = {}): Promise<Answer<InheritedList>> {
     const path = `${namespacePath(namespace)}/inherited${query({ key, prefix, values, layers })}`;
-    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, expects: 'items' });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, expects: 'nextCursor' });
   }
 
   /** Returns the consumers that a change of some keys in a source reaches; by default, of all its keys. */

@@ -36,7 +36,7 @@ export class Namespaces {
           method: 'GET',
           path: `/api/v1/namespaces${query({ prefix, limit, cursor })}`,
           options,
-          expects: 'items',
+          expects: 'nextCursor',
           cacheable: true,
         }),
       options.cursor,
@@ -59,7 +59,13 @@ export class Namespaces {
     const { only, search, offset, previews, inherited, limit, cursor } = options;
     const fields = new URLSearchParams(query({ only, search, offset, previews, inherited, limit, cursor }));
     for (const namespace of namespaces) fields.append('namespace', namespace);
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: `/api/v1/compare?${fields.toString()}`, options, expects: 'items' });
+    return this.#exchange.call({
+      kind: 'read',
+      method: 'GET',
+      path: `/api/v1/compare?${fields.toString()}`,
+      options,
+      expects: 'nextCursor',
+    });
   }
 
   /** Creates a namespace, or changes the given properties of an existing one. */

@@ -43,7 +43,7 @@ export class AccessRules {
   /** Returns a page of the revisions of a rule, newest first. */
   async history(name: string, options: ReadOptions & PageOptions = {}): Promise<Answer<AccessRuleHistory>> {
     const path = `${rulePath(name)}/history${query({ limit: options.limit, cursor: options.cursor })}`;
-    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, expects: 'items' });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, expects: 'nextCursor' });
   }
 
   async put(name: string, body: PutAccessRuleRequest, options: RuleOptions = {}): Promise<Answer<AccessRuleChange>> {
@@ -100,7 +100,13 @@ export class People {
     const { limit } = options;
     return new Listing(
       (cursor) =>
-        this.#exchange.call({ kind: 'read', method: 'GET', path: `/api/v1/people${query({ limit, cursor })}`, options, expects: 'items' }),
+        this.#exchange.call({
+          kind: 'read',
+          method: 'GET',
+          path: `/api/v1/people${query({ limit, cursor })}`,
+          options,
+          expects: 'nextCursor',
+        }),
       options.cursor,
     );
   }

@@ -45,7 +45,7 @@ export class Policies {
   mismatches(namespace: string, options: ReadOptions = {}): Listing<SchemaCheck['items'][number], SchemaCheck> {
     const path = `${namespacePath(namespace)}/schema-mismatches`;
     return new Listing(
-      (cursor) => this.#exchange.call({ kind: 'read', method: 'GET', path: path + query({ cursor }), options, expects: 'items' }),
+      (cursor) => this.#exchange.call({ kind: 'read', method: 'GET', path: path + query({ cursor }), options, expects: 'nextCursor' }),
       undefined,
     );
   }
@@ -58,7 +58,7 @@ export class Policies {
   /** Returns a page of the revisions of a policy, newest first. The empty path stands for the cluster. */
   async history(path: string, options: ReadOptions & PageOptions = {}): Promise<Answer<PolicyHistory>> {
     const url = `${path === '' ? '/api/v1' : namespacePath(path)}/policy/history${query({ limit: options.limit, cursor: options.cursor })}`;
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: url, options, expects: 'items' });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: url, options, expects: 'nextCursor' });
   }
 
   /** Replaces the policy of a path. `ifMatch` takes the revision that the policy must have. */

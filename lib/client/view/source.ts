@@ -146,7 +146,13 @@ export class SnapshotSource {
   async #resolvedKeys(options: ReadOptions): Promise<{ readonly items: readonly Entry[]; readonly token: string | null }> {
     const path = `${namespacePath(this.#namespace)}/inherited${query({ prefix: this.#options.prefix, values: false, layers: true })}`;
     try {
-      const { data, meta } = await this.#exchange.call<InheritedList>({ kind: 'read', method: 'GET', path, options, expects: 'items' });
+      const { data, meta } = await this.#exchange.call<InheritedList>({
+        kind: 'read',
+        method: 'GET',
+        path,
+        options,
+        expects: 'nextCursor',
+      });
       return { items: data.items, token: meta.token };
     } catch (error) {
       // Nodes of version 0.4.0 lack the parameter.
@@ -163,7 +169,7 @@ export class SnapshotSource {
         path: this.#listPath(cursor),
         headers: cursor === undefined ? this.linkHeaders : undefined,
         options: { ...options, restricted: this.restricted },
-        expects: 'items',
+        expects: 'nextCursor',
       });
     // Later pages show the state of the first one.
     const { data, meta } = await page();
