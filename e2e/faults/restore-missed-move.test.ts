@@ -79,10 +79,10 @@ test('versions of lost writes are refused wherever their namespaces are now, and
   for (let count = 0; count < 10; count += 1) for (const namespace of ['stays/other', 'other']) await write(namespace, String(count));
   expect(await read('goes', goes)).toEqual([LOST]);
   expect(await read('returns', returns)).toEqual([LOST]);
-  expect(await read('goes-further', further.slice(0, 2))).toEqual([LOST]);
+  for (const namespace of ['goes-further', 'other']) expect(await read(namespace, further)).toEqual([LOST]);
   // A client merges the version from a webhook with the routes that it has seen.
   expect(await read('goes', [`${goes[1]},${kept[0]?.split(',').find((element) => element.includes('registry'))}`])).toEqual([LOST]);
-  expect(await read('unrelated', [...kept, ...(await write('stays/other', 'new'))])).toEqual(['old']);
+  expect(await read('unrelated', [...kept, ...(await write('stays/other', 'new')), ...(await write('other', 'new'))])).toEqual(['old']);
 
   await route('stays', 'default');
   expect(await read('stays', stays)).toEqual([LOST]);

@@ -4,15 +4,12 @@ import { join } from 'node:path';
 import { writeIdentity } from '../../disk/identity-file.ts';
 import { FileLogStore } from '../../log/file-log-store.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
+import { TERM_RAISE } from '../../replica/loop/genesis.ts';
 import { type NodeIdentity } from '../../replica/loop/identity.ts';
 import { appendDurably } from '../../replica/loop/open-group.ts';
 import type { GroupStart } from '../../state/fork.ts';
 import { confOfMembers, type MemberInfo } from '../../state/member-info.ts';
 
-/**
- * Number by which terms rise. No cluster has so many elections between a backup and its loss, so all terms of the old lineage are lower.
- */
-const TERM_RAISE = 2 ** 20;
 /**
  * Range of the random part of a term. Two restores of the same backup get the same term only with a chance of one in a thousand million.
  */

@@ -42,7 +42,8 @@ export async function beginGroup(group: string, first: FirstState | null, option
     identity.update((current) => ({ ...current, awaiting: [...(current.awaiting ?? []), group] }));
     return awaitState(group, identity.current, storage);
   }
-  if (!there) await createGenesis(group, identity.current, first, storage, append);
+  const termOfDefault = log.groups().includes(DEFAULT_GROUP) ? log.group(DEFAULT_GROUP).hardState().term : 0;
+  if (!there) await createGenesis(group, identity.current, first, storage, append, termOfDefault);
   identity.update((current) => withBegun(current, group));
 }
 

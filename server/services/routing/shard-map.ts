@@ -4,22 +4,18 @@
  */
 import { hash } from 'node:crypto';
 import { DEFAULT_GROUP, REGISTRY_GROUP, type Token } from '../../../lib/contract/token.ts';
-import { type Ancestry, checkHistory } from '../../consistency/token-check.ts';
 import type { Engine } from '../../engine/types.ts';
-import { isCutOff } from '../../shards/forks.ts';
-import { findLostElement } from '../../shards/losses.ts';
 import { project } from '../../shards/projection.ts';
 import { covers } from '../../shards/range.ts';
 import {
   FIRST_REGISTRY,
-  type GroupFork,
   type Registry,
   type RegistryGroup,
   type RegistryLedgerRow,
   type RegistryPlacement,
   RegistryRouter,
 } from '../../shards/registry.ts';
-import { lostError, refusalError } from './read-errors.ts';
+import { type LineageSource, LostVersions } from './lost-versions.ts';
 
 /** Shortest interval between two looks at the registry, unless `refresh` is called. */
 const AGE_MS_MAX = 20;
@@ -61,17 +57,18 @@ class Snapshot {
 }
 
 export class ShardMap {
-  readonly #engine: Pick<Engine, 'read' | 'view' | 'identity' | 'termAt'>;
+  readonly #engine: Pick<Engine, 'read' | 'view'>;
+  readonly #lost: LostVersions;
   readonly #tickMs: () => number;
   readonly #partitions = new Map<string, number>();
   #snapshot = new Snapshot(FIRST_REGISTRY);
-  #forksOfDefault: readonly GroupFork[] = [];
   #readAtMs = -Infinity;
   /** Common index of the replica when the registry was last read. */
   #readCommon = -1;
 
-  constructor(engine: Pick<Engine, 'read' | 'view' | 'identity' | 'termAt'>, tickMs: () => number) {
+  constructor(engine: Pick<Engine, 'read'> & LineageSource, tickMs: () => number) {
     this.#engine = engine;
+    this.#lost = new LostVersions(engine);
     this.#tickMs = tickMs;
   }
 
@@ -126,8 +123,7 @@ export class ShardMap {
   demand(group: string, namespace: string | null, token: Token): Demand {
     if (token.length === 0) return NOTHING;
     const { ledger, epoch } = this.#snapshot.registry;
-    const ancestry = epoch === 0 ? null : this.#engine.identity(DEFAULT_GROUP);
-    if (ancestry !== null && ancestry.lineages.length > 1) this.#refuseLost(group, namespace, token, ancestry);
+    if (epoch > 0) this.#lost.refuse(token, this.#snapshot.registry, { group, namespace, partitionOf: (name) => this.#partitionOf(name) });
     if (token.every((element) => element.group === group) && ledger.length === 0)
       return { elements: token, appliedMin: 0, unexplained: NOTHING.unexplained };
     if (namespace !== null) {
@@ -140,26 +136,6 @@ export class ShardMap {
     const appliedMin = gave ? ledger.reduce((max, row) => (row.to === group ? Math.max(max, row.toStartIndex) : max), 0) : 0;
     const unexplained = token.filter((element) => element.group !== group && element.group !== REGISTRY_GROUP);
     return { elements: token.filter((element) => element.group === group), appliedMin, unexplained };
-  }
-
-  #refuseLost(group: string, namespace: string | null, token: Token, ancestry: Ancestry): void {
-    const { registry } = this.#snapshot;
-    // A move that a recovery repeats may have been finished in the lost history.
-    const open = registry.moves.map((move) => ({ ...move, fromFinalIndex: Infinity, toStartIndex: Infinity }));
-    const rows = [...registry.ledger, ...open].filter(({ to, range }) =>
-      namespace === null ? to === group : covers(range, namespace, () => this.#partitionOf(namespace)),
-    );
-    const lost = findLostElement(token, registry, rows, namespace === null);
-    if (lost !== null) throw lostError(lost.element, `the data of the group ${lost.group} was lost in a recovery since then`);
-    for (const element of token) {
-      const other = element.group === group ? undefined : registry.groups.find(({ id }) => id === element.group);
-      if (other === undefined) continue;
-      // A group that was created after the element's lineage had ended only has the same name.
-      const foreign = checkHistory({ ...element, index: BigInt(other.createdIndex) }, ancestry);
-      if (foreign !== null && foreign.code !== 'version-lost-in-restore') throw refusalError(element, foreign);
-      if (foreign !== null || isCutOff(element, other.id === DEFAULT_GROUP ? this.#forksOfDefault : (other.forks ?? [])))
-        throw lostError(element, `the cluster was restored since then, and has not kept that version of the group ${other.id}`);
-    }
   }
 
   /** Whether a move is finished, by the copy of the registry that `place` and `demand` last used. */
@@ -230,12 +206,6 @@ export class ShardMap {
     // The epoch may also be lower than before: a restored state can have an older registry.
     if (data.epoch === this.#snapshot.registry.epoch && data.ledger.length === this.#snapshot.registry.ledger.length) return;
     this.#snapshot = new Snapshot(data);
-    // A cluster that was forked with one group had no registry to record that in. Its log shows the same.
-    const logged = (this.#engine.identity(DEFAULT_GROUP)?.lineages ?? []).flatMap(({ forkIndex: index }) => {
-      const term = index === null ? null : this.#engine.termAt(DEFAULT_GROUP, index + 1);
-      return index !== null && typeof term === 'number' ? { index, term } : [];
-    });
-    this.#forksOfDefault = [...(data.groups[0]?.forks ?? []), ...logged];
   }
 
   #partitionOf(namespace: string): number {
