@@ -9,10 +9,10 @@ import type { ReaderThreadData } from './thread-messages.ts';
 
 const { keys, dir, reserveBytes } = workerData as ReaderThreadData;
 
-/** An index may be far behind when writes are refused, and must not take the reserve from the log. */
+/** An index that is far behind or rebuilt must not take the space that keeps a node above its reserve. */
 function hasSpace(): boolean {
   try {
-    return freeBytes(dir) >= reserveBytes;
+    return freeBytes(dir) >= 1.5 * reserveBytes;
   } catch {
     return false;
   }
