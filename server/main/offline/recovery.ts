@@ -171,7 +171,13 @@ export class Recovery {
         removeDatabase(pathOf(group));
         return { group, oldTerm, fork: lost.create(group, pathOf(group), oldTerm) };
       });
-      const starts = [...replayed, ...recreated].map(({ group, fork, oldTerm }) => ({ group, fork, term: raisedTerm(oldTerm) }));
+      // A group without entries would have gone on at the term of `default`.
+      const floor = onDisk.find(({ group }) => group === DEFAULT_GROUP)?.oldTerm ?? 0;
+      const starts = [...replayed, ...recreated].map(({ group, fork, oldTerm }) => ({
+        group,
+        fork,
+        term: raisedTerm(Math.max(oldTerm, floor)),
+      }));
       recordForks(pathOf(DEFAULT_GROUP), starts);
       for (const { group } of starts) {
         const loss = recreate.includes(group) ? { isRecreated: true, message: `${message}, without ${group}: it begins empty` } : {};

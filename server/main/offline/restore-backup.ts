@@ -74,7 +74,13 @@ export async function restoreBackup({ file, settings, progress = () => undefined
     const pathOf = (group: string): string => statePath(stateDirOf(staging), group, 1);
     const { restrictions, warnings } = reconcile(header.groups.map(({ group }) => ({ group, path: pathOf(group) })));
     const access = restoredAccess(pathOf(DEFAULT_GROUP), Date.now());
-    const starts = header.groups.map(({ group, term, index }) => ({ group, fork: { term, index }, term: raisedTerm(term) }));
+    // A group without entries would have gone on at the term of `default`.
+    const floor = header.groups.find(({ group }) => group === DEFAULT_GROUP)?.term ?? 0;
+    const starts = header.groups.map(({ group, term, index }) => ({
+      group,
+      fork: { term, index },
+      term: raisedTerm(Math.max(term, floor)),
+    }));
     recordForks(pathOf(DEFAULT_GROUP), starts);
     for (const { group } of starts) forkDurably(group, stateDirOf(staging), { lineageId, member, message, restrictions });
     await writeLog(join(staging, 'log'), starts, member);
