@@ -242,12 +242,13 @@ function adopt<W extends Wanted>(state: Supervisor<W>, options: SupervisorOption
   const target = targetOf(state, options);
   if (needsSwitch(state, target, options)) return [state, []];
   const { current, permit, evidence } = state;
-  const isWithdrawn = permit !== null && permit.state !== 'used';
+  const isWithdrawn = permit !== null && !hasUsedPermit(state);
   const next: Supervisor<W> = {
     ...state,
     current: target,
     settling: null,
-    permit: isWithdrawn ? null : permit,
+    // Values that are on trial keep their permit, or their failure would cause no hold.
+    permit: isWithdrawn ? null : permit?.state === 'extending' ? { wanted: target, state: 'used' } : permit,
     isHeld: state.isHeld && (target.candidate !== undefined || target === state.origin?.ran),
     isAccepted: state.isAccepted && current === target,
     isEnvironmentOnTrial: state.isEnvironmentOnTrial && target.candidate !== undefined,

@@ -55,6 +55,8 @@ export class Runner<W extends Wanted> {
         const before = this.#state;
         const [state, effects] = step(before, event, environment.now(), options);
         this.#state = state;
+        // A program that goes on under its permit no longer asks for other values.
+        if (state.permit?.state === 'used') this.#asking?.abort();
         onStep(before);
         for (const effect of effects) this.#perform(effect);
       }

@@ -71,6 +71,20 @@ describe('pacing', () => {
     expect([applied, switches().includes('healthy'), switches().includes('waiting')]).toEqual([expected, true, atLimit]);
   });
 
+  test('keeps the permit of a write on trial when the values for which it waits are withdrawn', async () => {
+    await open({ healthy: async () => applied.length < 2 || new Promise((resolve) => void setTimeout(resolve, 4000, true)) });
+    node.write('first', true);
+    await pass(500);
+    node.atLimit = true;
+    await offer('second', 500);
+    await offer(null, 0);
+    await pass(500);
+    node.atLimit = false;
+    await pass(10_000);
+    expect([applied, switches().includes('cancelled')]).toEqual([['good', 'first'], false]);
+    expect(node.permits.at(-1)).toMatchObject({ status: 'healthy', values: node.permits[0]?.values });
+  });
+
   test('asks for the value of a rollout that it has missed, until a write that is not paced', async () => {
     await open();
     node.permit = 'waiting';
