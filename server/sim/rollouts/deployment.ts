@@ -42,8 +42,8 @@ export class Deployment {
   }
 
   /** The pods that have had a process since then. */
-  sizeSince(sinceMs: number): number {
-    return new Set(this.#lives.filter(({ endMs }) => endMs >= sinceMs).map(({ instance }) => instance.program.pod)).size;
+  podsSince(sinceMs: number): readonly Pod[] {
+    return [...new Set(this.#lives.filter(({ endMs }) => endMs >= sinceMs).map(({ instance }) => instance.program.pod))];
   }
 
   wasDown(pod: Pod, sinceMs: number): boolean {

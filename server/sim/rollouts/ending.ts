@@ -1,5 +1,5 @@
 /** The end of a run: once the faults have stopped, whatever stands still needs a true cause, and a repair has to reach every instance. */
-import { planMs } from '../../../lib/contract/rollouts.ts';
+import { REPORT_MS, SILENT_MS, planMs } from '../../../lib/contract/rollouts.ts';
 import type { Operator } from './operator.ts';
 import type { Program } from './program.ts';
 import type { Fleet, Promises } from './promises.ts';
@@ -77,10 +77,12 @@ export class Ending {
       const hasCandidate = history.active.some(({ key, value }) => program.values?.[key] === value);
       if (!program.isServing || service.driver === 'released' || hasCandidate) continue;
       const conditions = data.instances.filter((one) => one.name === name).map(({ condition }) => condition);
-      // A pod that has just been killed is down too.
+      // A pod that has been killed is down too, until its lease has expired.
+      const sinceMs = kernel().nowMs - SILENT_MS - REPORT_MS;
       const isBlocked = deployments.some(
         (one) =>
-          one.service === service && one.allPods.some((pod) => named.includes(pod.name) && one.instanceOf(pod)?.program.isServing !== true),
+          one.service === service &&
+          one.podsSince(sinceMs).some((pod) => named.includes(pod.name) && one.instanceOf(pod)?.program.isServing !== true),
       );
       const isHeld = data.holds.some((hold) => hold.service === service.name);
       const reasons = { fallback: true, held: isHeld, waiting: isBlocked };

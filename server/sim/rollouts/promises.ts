@@ -235,7 +235,7 @@ export class Promises {
   /** Released clients name no service, so they count as one. */
   #sizeSince(service: Service, sinceMs: number): number {
     const isSame = (other: Service): boolean => other === service || (other.driver === 'released' && service.driver === 'released');
-    return this.#fleet.deployments.reduce((sum, one) => sum + (isSame(one.service) ? one.sizeSince(sinceMs) : 0), 0);
+    return this.#fleet.deployments.reduce((sum, one) => sum + (isSame(one.service) ? one.podsSince(sinceMs).length : 0), 0);
   }
 
   #podsIn(text: string): readonly Pod[] {
