@@ -23,6 +23,7 @@ const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
   'a return to values that nobody waits for causes no hold': [800_517],
   'a pod that has just been killed is a true cause': [800_602],
   'a rejection returns to held values that the instance ran before': [1_200_677, 1_200_872],
+  'a failure frees no permit before the report of the outage': [1_100_994],
   'the checks keep to the conditions of the guide': [1946, 2217, 2330, 2341, 2392, 2468, 2796, 2846],
 };
 

@@ -42,6 +42,7 @@ async function held(): Promise<RolloutFixture> {
   const waiting = say(bed, 'instance-2', 'waiting');
   expect(await say(bed, 'instance-1', 'failed', { failure: CRASH })).toBe('none');
   expect(await waiting).toBe('held');
+  await say(bed, 'instance-1', 'stopped', { failure: CRASH });
   return bed;
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { PermitState } from '../../../../lib/contract/restarts.ts';
-import { SILENT_MS } from '../../../../lib/contract/rollouts.ts';
+import { REPORT_MS, SILENT_MS } from '../../../../lib/contract/rollouts.ts';
 import { Coordinator, GRACE_MS } from './coordinator.ts';
 import type { Ask, Claim } from './messages.ts';
 
@@ -90,6 +90,7 @@ test('a failure holds back the rest, and is acknowledged once that is stored', (
   fleet.say([0], 'failed', { sequence: 5 });
   expect(fleet.states.get(0)).toBe('none');
 
+  fleet.say([0], 'stopped');
   fleet.coordinator.setHolds([]);
   fleet.say([0], 'failed', { sequence: 5 });
   expect([fleet.causes, fleet.in('granted'), fleet.in('waiting')]).toEqual([[], [1], [2, 3]]);
@@ -97,7 +98,7 @@ test('a failure holds back the rest, and is acknowledged once that is stored', (
 
 test.each(['write', 'candidate'] as const)('a hold does not stop a fix that comes as a %s', (kind) => {
   const fleet = new Fleet('write', 4);
-  fleet.say([0], 'failed');
+  for (const status of ['failed', 'stopped'] as const) fleet.say([0], status);
   fleet.say([1], 'requested', { values: 'fixed', claims: [claim(kind)] });
   expect([fleet.in('granted'), fleet.in('held')]).toEqual([[1], [2, 3]]);
 });
@@ -197,9 +198,19 @@ test('an instance that is down counts against the limit once, until it is ready 
   expect(fleet.in('granted')).toEqual([1]);
 });
 
+test('an instance that has failed counts as down until its own report of that can have arrived', () => {
+  const [late, silent, gone] = [new Fleet('candidate', 2), new Fleet('candidate', 2), new Fleet('candidate', 2)];
+  gone.say([0], 'stopped', { sequence: 9 });
+  for (const fleet of [late, silent, gone]) fleet.say([0], 'failed', { sequence: 8 });
+  expect([late, silent, gone].map((fleet) => fleet.in('granted'))).toEqual([[], [], [1]]);
+  late.say([0], 'failing', { ...DOWN, sequence: 7 });
+  for (const fleet of [late, silent]) fleet.pass(REPORT_MS);
+  expect([late.in('granted'), silent.in('granted')]).toEqual([[], [1]]);
+});
+
 test('a hold stops later values that contain the held ones, until those have worked somewhere', () => {
   const fleet = new Fleet('write', 4);
-  fleet.say([0], 'failed');
+  for (const status of ['failed', 'stopped'] as const) fleet.say([0], status);
   fleet.store();
   fleet.say([1, 2, 3], 'requested', { values: 'newer', contains: ['new'] });
   expect(fleet.in('held')).toEqual([1, 2, 3]);

@@ -5,7 +5,7 @@
  */
 import { unavailableLimit } from '../../../../lib/contract/instances.ts';
 import { type HoldCause, type PermitState, holdText, isAvailability } from '../../../../lib/contract/restarts.ts';
-import { SILENT_MS } from '../../../../lib/contract/rollouts.ts';
+import { REPORT_MS, SILENT_MS } from '../../../../lib/contract/rollouts.ts';
 import { assert } from '../../../../lib/kernel/assert.ts';
 import type { Hold } from '../../../state/types.ts';
 import type { Condition } from '../observation.ts';
@@ -139,6 +139,7 @@ export class Coordinator {
     // A request that a node has given up ends with a cancellation under the same number.
     const isLate = known !== undefined && (sequence < known.ask.sequence || (sequence === known.ask.sequence && known.phase === 'ended'));
     const ticket = isLate ? null : this.#update(known, ask, replyTo);
+    if (status === 'failed' && ticket !== null) this.#assumeDown(ask, replyTo);
     if (status === 'failed') return this.#failed(ask);
     if (ticket === null) return isAsking(status) ? 'waiting' : 'none';
     if (isAsking(status)) {
@@ -287,6 +288,18 @@ export class Coordinator {
       for (const oldest of pool.proven.add(ask.values)) if (pool.proven.size > PROVEN_MAX) pool.proven.delete(oldest);
       if (isNew) this.#review(pool);
     }
+  }
+
+  /** A failure returns the permit, and may overtake the report that the instance is down. Clients up to 0.4.0 send none. */
+  #assumeDown(failed: Ask, replyTo: Ticket['replyTo']): void {
+    const known = this.#tickets.get(availabilityKey(failed.instance));
+    const sequence = known?.ask.sequence ?? 0;
+    if (known?.phase === 'down' || sequence > failed.sequence) return;
+    const claims = failed.claims.map((claim) => ({ ...claim, kind: 'unchanged' as const }));
+    const ticket = this.#update(known, { ...failed, status: 'unready', values: '-', sequence, claims }, replyTo);
+    // Its lease lasts for one interval of reports.
+    ticket.heardMs -= SILENT_MS - REPORT_MS;
+    this.#move(ticket, 'down');
   }
 
   #failed(ask: Ask): PermitState {

@@ -8,7 +8,7 @@
  * | `offered`   | no     | yes         | its turn                                                   |
  * | `switching` | no     | yes         | a renewal. A failing instance sends one without an offer   |
  * | `overdue`   | no     | yes         | a renewal after the timeout of its plan                    |
- * | `down`      | no     | yes         | the report `unready` or `failing`                          |
+ * | `down`      | no     | yes         | the report `unready` or `failing`, which `failed` implies  |
  * | `ended`     | no     | no          | any other report. It is kept to recognize late requests    |
  *
  * A ticket is removed after 30 s without a request.
