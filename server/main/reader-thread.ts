@@ -9,10 +9,13 @@ import type { ReaderThreadData } from './thread-messages.ts';
 
 const { keys, dir, reserveBytes } = workerData as ReaderThreadData;
 
+/** What an index may take between two measurements does not grow with the reserve. */
+const marginBytes = Math.min(reserveBytes / 2, 256 * 2 ** 20);
+
 /** An index that is far behind or rebuilt must not take the space that keeps a node above its reserve. */
 function hasSpace(): boolean {
   try {
-    return freeBytes(dir) >= 1.5 * reserveBytes;
+    return freeBytes(dir) >= reserveBytes + marginBytes;
   } catch {
     return false;
   }
