@@ -273,7 +273,7 @@ function switchToTarget<W extends Wanted>(state: Supervisor<W>, nowMs: number, o
   const target = waits && permit?.keptUntilMs !== undefined && haveSameCandidate(permit.wanted, newest) ? permit.wanted : newest;
   if (waits && permit?.wanted !== target) {
     const keptUntilMs = awaitsPermit(state) ? nowMs + askAgainMs : undefined;
-    const mayServe = hasUsedPermit(state) && evidence.uptimeAtMs !== null && evidence.failing === null;
+    const mayServe = hasUsedPermit(state) && evidence.uptimeAtMs !== null;
     return [{ ...state, permit: { wanted: target, state: mayServe ? 'extending' : 'asked', keptUntilMs } }, [ask(state, target, false)]];
   }
   if (waits && awaitsPermit(state)) return [state, []];

@@ -35,6 +35,16 @@ describe('permits', () => {
     expect(reports()).toEqual(['availability 1 ready']);
   });
 
+  test('one failed check does not show that a program is down, so its next switch depends on the limit', () => {
+    const world = healthy({ paced: true });
+    world.change(wanted(2));
+    world.event({ type: 'permitted' });
+    world.gone();
+    world.check(null, status500);
+    world.change(wanted(3));
+    expect(world.state.permit?.state).toBe('extending');
+  });
+
   test('a rollback returns its permit at the first pass', () => {
     const world = healthy({ paced: true });
     for (const values of [candidate(wanted(2), wanted(1)), wanted(1)]) {
