@@ -93,3 +93,12 @@ test('a paced write beneath a candidate is waited for, and then written off', as
   served.show([state({ v: 'better', w: '2' }, { ...state({ v: 'good', w: '2' }), pacedChanges: 1 })]);
   expect([await missedAfter(FETCH_MS - 1), await missedAfter(1)]).toEqual([undefined, []]);
 });
+
+test('a rollback beneath another candidate is waited for', async () => {
+  const published = state({ v: 'good', w: '1' });
+  const both = { ...state({ v: 'better', w: '2' }), rollout: { id: 'r0', published } };
+  served.show([both]);
+  served.delivery.gotPrefix(both, '');
+  served.show([state({ v: 'better', w: '1' }, published)]);
+  expect([await missedAfter(FETCH_MS - 1), await missedAfter(1)]).toEqual([undefined, []]);
+});

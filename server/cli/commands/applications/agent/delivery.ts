@@ -1,5 +1,6 @@
 /** Tracks which changed values the application has yet to fetch. Until it has, a health check says nothing about them. */
 import { pacedParts } from '../../../../../lib/client/switch.ts';
+import { ID_SEPARATOR } from '../../../../../lib/client/view/merge.ts';
 import { type Snapshot, differences } from '../../../../../lib/client/view/state.ts';
 import { REPORT_MS } from '../../../../../lib/contract/rollouts.ts';
 import { Alarm } from '../../../../services/streams/stream-event.ts';
@@ -45,6 +46,15 @@ function isCandidate({ entries, rollout }: Snapshot, key: string): boolean {
   return rollout !== undefined && entries.get(key)?.value !== rollout.published.entries.get(key)?.value;
 }
 
+/** Whether a switch to a state with a candidate needs a permit for more than that: a write, a rollback or a missed publication. */
+function isPacedBeneath(before: Snapshot, after: Snapshot): boolean {
+  if (after.rollout === undefined) return false;
+  const ids = after.rollout.id.split(ID_SEPARATOR);
+  return pacedParts({ from: [before], to: [after] }).some(
+    ({ keys, leaves, candidate = '' }) => (keys ?? leaves) !== undefined || !ids.includes(candidate),
+  );
+}
+
 export class Delivery {
   readonly #includes: (key: string) => boolean;
   readonly #fetchMs: number | null;
@@ -71,7 +81,7 @@ export class Delivery {
   #owe(before: Snapshot, after: Snapshot): void {
     if (before === after) return;
     const reading = this.#of(after);
-    const isPaced = after.rollout !== undefined && pacedParts({ from: [before], to: [after] }).some(({ keys }) => keys !== undefined);
+    const isPaced = isPacedBeneath(before, after);
     for (const { key, entry, previous } of differences(before.entries, after.entries)) {
       const earlier = reading.owed.get(key);
       const { had } = earlier ?? { had: previous?.value };
