@@ -29,6 +29,8 @@ export class Trial {
   readonly #ended = new AbortController();
   #isAccepted = false;
   #failure: Failure | null = null;
+  /** Whether the latest live report has named a failure. */
+  #hasReportedFailure = false;
 
   constructor(id: string, parts: TrialParts) {
     this.id = id;
@@ -65,15 +67,18 @@ export class Trial {
   /** Retries a final report until the cluster has committed or refused it. */
   async finish(report: TrialReport<FinalStatus>, signal: AbortSignal): Promise<void> {
     const { environment, retry } = this.#parts.exchange;
+    // The cluster judges an instance that leaves by its last live report.
+    if (report.status === 'left' && this.#hasReportedFailure && this.#failure === null) await this.#report(signal);
     for (let failures = 0; !(await this.#send(report, signal)) && !signal.aborted; failures++) {
       const delayMs = pauseBefore(failures, retry, null, () => environment.random());
       await pause(environment, delayMs, signal).catch(() => undefined);
     }
   }
 
-  async #report(): Promise<void> {
+  async #report(signal = this.#ended.signal): Promise<void> {
     const failure = this.#failure ?? undefined;
-    await this.#send({ status: this.#isAccepted && failure === undefined ? 'accepted' : 'applying', failure }, this.#ended.signal);
+    this.#hasReportedFailure = failure !== undefined;
+    await this.#send({ status: this.#isAccepted && failure === undefined ? 'accepted' : 'applying', failure }, signal);
   }
 
   /** @returns false if a retry may help */

@@ -1,0 +1,17 @@
+import { expect, test } from 'vitest';
+import { Trial, type TrialParts } from './trial.ts';
+
+test.each([
+  { hasRecovered: true, reports: ['applying with a failure', 'applying', 'left'] },
+  { hasRecovered: false, reports: ['applying with a failure', 'left'] },
+])('a program that leaves withdraws a failure only if that has ended: $hasRecovered', async ({ hasRecovered, reports }) => {
+  const sent: string[] = [];
+  const call = async ({ body }: { readonly body: { readonly status: string; readonly failure?: object } }): Promise<void> =>
+    void sent.push(body.failure === undefined ? body.status : `${body.status} with a failure`);
+  const trial = new Trial('r1', { exchange: { call }, state: { head: { namespace: 'shop' } }, instance: 'i1' } as unknown as TrialParts);
+  trial.setFailing({ source: 'http-probe', status: 500 });
+  if (hasRecovered) trial.setFailing(null);
+  trial.stop();
+  await trial.finish({ status: 'left' }, new AbortController().signal);
+  expect(sent).toEqual(reports);
+});
