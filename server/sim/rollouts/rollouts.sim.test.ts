@@ -23,6 +23,10 @@ const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
   'a return to values that nobody waits for causes no hold': [800_517],
   'a pod that has just been killed is a true cause': [800_602],
   'a rejection returns to held values that the instance ran before': [1_200_677, 1_200_872],
+  'a check that has failed during a load allows no second restart': [1_501_251, 1_508_222],
+  'an agent keeps its permit until a rollback beneath another candidate is fetched': [1_402_808, 1_501_661],
+  'an instance that leaves is not judged by a failure that has ended': [1_500_550],
+  'an instance that shuts down with a failure is not selected': [1_506_162],
   'a failure frees no permit before the report of the outage': [1_100_994],
   'the checks keep to the conditions of the guide': [1946, 2217, 2330, 2341, 2392, 2468, 2796, 2846],
 };

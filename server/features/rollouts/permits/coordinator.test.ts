@@ -208,6 +208,17 @@ test('an instance that has failed counts as down until its own report of that ca
   expect([late.in('granted'), silent.in('granted')]).toEqual([[], [1]]);
 });
 
+test('an instance that shuts down with a failure is listed as down while its streams may last', () => {
+  const fleet = new Fleet('candidate', 2);
+  fleet.say([0], 'cancelled');
+  fleet.say([0], 'stopped', { ...DOWN, failure: { source: 'program' } });
+  const states = (): readonly string[] =>
+    fleet.coordinator.conditions(() => true).flatMap((one) => (one.name === 'web-0' ? one.state : []));
+  expect(states()).toEqual(['unready']);
+  fleet.pass(REPORT_MS);
+  expect(states()).toEqual([]);
+});
+
 test('a hold stops later values that contain the held ones, until those have worked somewhere', () => {
   const fleet = new Fleet('write', 4);
   for (const status of ['failed', 'stopped'] as const) fleet.say([0], status);

@@ -64,10 +64,12 @@ export class Coordinator {
   conditions(selects: (namespace: string) => boolean): readonly Condition[] {
     return [...this.#tickets.values()].flatMap((ticket) => {
       const { ask, phase, places, unavailableMs } = ticket;
-      if (phase === 'ended') return [];
+      // Its streams outlast the report, and a rollout must not select it as a serving instance meanwhile.
+      const isExiting = ask.status === 'stopped' && ask.failure !== undefined && this.#nowMs - ticket.heardMs < REPORT_MS;
+      if (phase === 'ended' && !isExiting) return [];
       const { instance: process, name, service, failure } = ask;
       const down = ask.status === 'failing' ? 'failing' : 'unready';
-      const state = phase === 'down' || phase === 'overdue' ? down : phase === 'offered' ? 'switching' : phase;
+      const state = phase === 'down' || phase === 'overdue' || phase === 'ended' ? down : phase === 'offered' ? 'switching' : phase;
       const [known] = phase === 'held' ? this.#holdsOf(ticket) : [];
       const facts = { process, name, service, state, failure, forMs: Math.round(this.#nowMs - unavailableMs) } as const;
       return places
