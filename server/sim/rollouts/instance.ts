@@ -22,6 +22,8 @@ import { type Child, containers } from './system/modules.ts';
 export interface InstanceListener extends ProgramListener {
   /** A node has responded to its request for a permit, which was sent at `sentMs`. */
   readonly onPermit: (program: Program, state: string, sentMs: number) => void;
+  /** It has reported that the values with this digest work. */
+  readonly onWorked: (program: Program, digest: string) => void;
   /** Its agent has responded to a read without a requirement. */
   readonly onRead: (instance: Instance, reply: Reply, values: Values) => void;
 }
@@ -144,6 +146,7 @@ export class Instance implements Link {
       if (line !== logged) this.#log(line);
       logged = line;
       this.#listener.onPermit(this.program, state, sentMs);
+      if (status === 'healthy' || status === 'proven') this.#listener.onWorked(this.program, values);
       return { ...answer, text: async () => text };
     };
   }

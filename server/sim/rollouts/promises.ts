@@ -49,6 +49,9 @@ export class Promises {
   readonly #reached = new Map<string, Set<Program>>();
   /** Candidates that failed too late for their first stage. */
   readonly #late = new Set<string>();
+  /** The digests of the values with which a serving program has passed its checks, by service and values. */
+  readonly #worked = new Map<string, string>();
+  readonly #heldDigests = new Set<string>();
 
   constructor(fleet: Fleet, { steps }: Scenario) {
     this.#fleet = fleet;
@@ -93,6 +96,10 @@ export class Promises {
     if (harm !== null) this.#pastOf(program).held.push({ values, atMs: sentMs });
   }
 
+  onWorked({ pod, values, isServing }: Program, digest: string): void {
+    if (isServing) this.#worked.set(`${pod.service.name} ${describe(values ?? {})}`, digest);
+  }
+
   onValues(program: Program, values: Values): void {
     this.#checkHeld(program, values);
     this.#checkReturn(program, values);
@@ -115,7 +122,8 @@ export class Promises {
   }
 
   /** A hold names an instance that has failed. */
-  onHold({ name, kind, cause }: HoldRow): void {
+  onHold({ name, kind, cause, values }: HoldRow): void {
+    this.#heldDigests.add(values);
     const [pod] = this.#podsIn(name);
     const sinceMs = kernel().nowMs - SILENT_MS - VERDICT_MS;
     if (pod === undefined || pod.isIll || this.#isSuspect(pod, sinceMs)) return;
@@ -165,6 +173,11 @@ export class Promises {
     const { held: all, before } = this.#pastOf(program);
     // One that fails with a candidate has nothing else to return to.
     if (program.isHarmed && before !== null && describe(before.values) === describe(values)) return;
+    // Other values that have worked are a fix, even if they fail later.
+    const digest = this.#worked.get(`${service.name} ${describe(values)}`);
+    if (digest !== undefined && !this.#heldDigests.has(digest)) return;
+    const isForced = this.forcedMs > kernel().nowMs - lagMs(service) - SILENT_MS;
+    if (isForced && this.#candidatesIn(program, program.values ?? {}).length > 0) return;
     const held = all.find(
       (one) => one.atMs > this.releasedMs + TRANSIT_MS && Object.entries(one.values).every(([key, value]) => values[key] === value),
     );

@@ -60,6 +60,7 @@ class World implements Fleet {
       harmOf: (pod, values) => promises.harmOf(pod, values),
       onInterrupt: (program) => promises.onInterrupt(program),
       onPermit: (program, state, sentMs) => promises.onPermit(program, state, sentMs),
+      onWorked: (program, digest) => promises.onWorked(program, digest),
       onRead: (instance, reply, values) => checkRead(this.history, instance, reply, values),
       onValues: (program, values) => {
         promises.onValues(program, values);
