@@ -61,11 +61,3 @@ test('a write that a candidate has covered stays pending when another candidate 
   const pending = pendingWrites([], { from: [BASE], to: [over('fix', { a: 3, b: 1 })] });
   expect(pendingWrites(pending, { from: [over('fix', { a: 3, b: 1 })], to: [over('other', { a: 2, b: 2 })] })).toHaveLength(1);
 });
-
-test('values that a candidate overrides are pending also if the program has run them, until it does so again', () => {
-  const written = published({ a: 1, b: 2 }, 1);
-  const covered = pendingWrites([], { from: [BASE], to: [CANDIDATE] });
-  const uncovered = pendingWrites(covered, { from: [CANDIDATE], to: [written] });
-  expect(uncovered.map(({ digest }) => digest)).toEqual([BASE, written].map((one) => digestOf({ to: [one] })));
-  expect(pendingWrites(uncovered, { from: [written], to: [published({ a: 1, b: 2, c: 1 }, 2)] })).toHaveLength(1);
-});

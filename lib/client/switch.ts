@@ -120,17 +120,13 @@ export function contains(snapshots: readonly Snapshot[], { changes }: PendingWri
 /** Adds the published values of a switch, and drops those that were run or written over. The oldest are the likeliest to be held. */
 export function pendingWrites(before: readonly PendingWrite[], { from, to, uses }: Switch): readonly PendingWrite[] {
   const published = to.map(publishedOf);
-  const lackingIn = (snapshots: readonly Snapshot[]): PendingWrite['changes'] =>
-    published.flatMap((after) => {
-      const { namespace, entries } = after;
-      const running = snapshots.find((one) => one.namespace === namespace) ?? after;
-      return [...new Set([...running.entries.keys(), ...entries.keys()])]
-        .filter((key) => differs(running, after, key) && (uses?.(namespace, key) ?? true))
-        .map((key) => ({ namespace, key, value: entries.get(key)?.value }));
-    });
-  const skipped = lackingIn(from.map(publishedOf));
-  // The values that a candidate overrides may be held, even if this program has run them.
-  const changes = skipped.length > 0 ? skipped : lackingIn(to);
+  const changes = published.flatMap((after) => {
+    const { namespace, entries } = after;
+    const running = publishedOf(from.find((one) => one.namespace === namespace) ?? after);
+    return [...new Set([...running.entries.keys(), ...entries.keys()])]
+      .filter((key) => differs(running, after, key) && (uses?.(namespace, key) ?? true))
+      .map((key) => ({ namespace, key, value: entries.get(key)?.value }));
+  });
   const digest = digestOf({ to: published, uses });
   const hasCandidate = from.some(({ rollout }) => rollout !== undefined);
   const kept = before.filter((one) => contains(published, one) && (hasCandidate || !contains(from, one)));

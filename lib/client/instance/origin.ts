@@ -1,7 +1,7 @@
 /** The transitions of the machine in `machine.ts` that keep the end of a candidate from uncovering values that may be held back. */
 import { ID_SEPARATOR } from '../view/merge.ts';
 import type { Supervisor, SupervisorOptions, Wanted } from './types.ts';
-import { hasUsedPermit, haveSameCandidate, isFailing, needsSwitch, same, targetOf } from './values.ts';
+import { hasUsedPermit, isFailing, needsSwitch, same, targetOf } from './values.ts';
 
 const rolloutsOf = ({ candidate }: Wanted): readonly string[] => candidate?.ids.flatMap((id) => id.split(ID_SEPARATOR)) ?? [];
 
@@ -11,12 +11,8 @@ export function originAfter<W extends Wanted>(state: Supervisor<W>, next: W, opt
   // A return to a fallback that would happen anyway must not delay a fix.
   if (next.candidate === undefined)
     return origin?.isReturning === true && targetOf({ ...state, origin: null }, options) !== origin.ran ? origin : null;
-  if (current.files === '' || options.unpaced === true) return origin;
+  if (current.candidate !== undefined || current.files === '' || options.unpaced === true) return origin;
   const { published } = next.candidate;
-  if (current.candidate !== undefined) {
-    const skips = !haveSameCandidate(current, next) && !same(current.candidate.published, published);
-    return origin ?? (skips ? lastWorking(state, published) : null);
-  }
   const serves = !isFailing(state) && (options.checked ? evidence.hasPassed : evidence.uptimeAtMs !== null);
   if (serves || isAccepted || isHeld) return needsSwitch(state, published, options) ? { ran: current, isReturning: false } : null;
   // The candidate interrupts a switch, so the program may never have run `current`.

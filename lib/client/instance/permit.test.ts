@@ -90,24 +90,6 @@ describe('permits', () => {
     },
   );
 
-  test('a rejection uncovers no write that was skipped between two candidates', () => {
-    const world = healthy({ paced: true });
-    for (const values of [
-      candidate(wanted(2), wanted(1)),
-      { ...wanted(4), candidate: { ids: ['next'], published: wanted(3), needsStart: false } },
-    ]) {
-      world.check(null, null);
-      world.change(values);
-      world.event({ type: 'permitted' });
-      world.gone();
-    }
-    world.take();
-    world.exit(1);
-    world.gone();
-    world.check(null, null);
-    expect(world.take()).toEqual(['reject 4 program', 'stop', 'ask 1 at once', 'start 1', 'release', 'accept 1', 'ask 3']);
-  });
-
   test('a pass within the minimum uptime of a reload may come from the old process, so the new one still counts as starting', () => {
     const world = healthy({ starts: false, reloads: true });
     world.change(candidate(wanted(1, 'b'), wanted(1)));

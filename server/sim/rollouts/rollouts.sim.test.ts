@@ -13,8 +13,6 @@ const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
   'a pause names an instance that keeps being killed': [626, 1590, 1854, 3503],
   'an instance is listed between two requests for its permit': [2752],
   'an instance that starts ends the hold of a rollback in its source': [700_254],
-  'a rejection uncovers no write that was skipped between two candidates': [1_401_779],
-  'a write to another key does not return a failed instance from its candidate to held values': [1_500_783],
   'a fix that fails late, and an immediate rollback, get past a hold': [1_402_280, 1_402_731, 1_500_489],
   'the return from a candidate ends no hold of a write': [800_793, 900_900, 900_907, 901_121, 901_932],
   'a restart for a write beneath a candidate is not blamed on it': [700_130, 803_540],
