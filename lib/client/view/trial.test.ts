@@ -15,3 +15,19 @@ test.each([
   await trial.finish({ status: 'left' }, new AbortController().signal);
   expect(sent).toEqual(reports);
 });
+
+test('a withdrawal that is still on its way is repeated before the program leaves', async () => {
+  const delivered: string[] = [];
+  let isLost = false;
+  const call = async ({ body }: { readonly body: { readonly status: string; readonly failure?: object } }): Promise<void> =>
+    isLost ? new Promise(() => undefined) : void delivered.push(body.failure === undefined ? body.status : 'failure');
+  const trial = new Trial('r1', { exchange: { call }, state: { head: { namespace: 'shop' } }, instance: 'i1' } as unknown as TrialParts);
+  trial.accept();
+  trial.setFailing({ source: 'http-probe', status: 500 });
+  isLost = true;
+  trial.setFailing(null);
+  isLost = false;
+  trial.stop();
+  await trial.finish({ status: 'left' }, new AbortController().signal);
+  expect(delivered).toEqual(['accepted', 'failure', 'accepted', 'left']);
+});

@@ -29,7 +29,7 @@ export class Trial {
   readonly #ended = new AbortController();
   #isAccepted = false;
   #failure: Failure | null = null;
-  /** Whether the latest live report has named a failure. */
+  /** Whether any live report has named a failure. Its withdrawal may have been lost. */
   #hasReportedFailure = false;
 
   constructor(id: string, parts: TrialParts) {
@@ -77,7 +77,7 @@ export class Trial {
 
   async #report(signal = this.#ended.signal): Promise<void> {
     const failure = this.#failure ?? undefined;
-    this.#hasReportedFailure = failure !== undefined;
+    this.#hasReportedFailure ||= failure !== undefined;
     await this.#send({ status: this.#isAccepted && failure === undefined ? 'accepted' : 'applying', failure }, signal);
   }
 
