@@ -22,8 +22,8 @@ import { type Child, containers } from './system/modules.ts';
 export interface InstanceListener extends ProgramListener {
   /** A node has responded to its request for a permit, which was sent at `sentMs`. */
   readonly onPermit: (program: Program, state: string, sentMs: number) => void;
-  /** It has reported that the values with this digest work. */
-  readonly onWorked: (program: Program, digest: string) => void;
+  /** It has reported that the values with which it was serving work. */
+  readonly onWorked: (program: Program, values: Values, digest: string) => void;
   /** Its agent has responded to a read without a requirement. */
   readonly onRead: (instance: Instance, reply: Reply, values: Values) => void;
 }
@@ -136,6 +136,7 @@ export class Instance implements Link {
     let logged = '';
     return async (url, init) => {
       const sentMs = kernel().nowMs;
+      const served = this.program.isServing ? this.program.values : null;
       if (url.endsWith('/permits') && init.body?.includes('"stopped"') === true) this.program.hasReportedExit = true;
       const answer = await fetch(url, init);
       if (!url.endsWith('/permits') || answer.status !== 200) return answer;
@@ -146,7 +147,7 @@ export class Instance implements Link {
       if (line !== logged) this.#log(line);
       logged = line;
       this.#listener.onPermit(this.program, state, sentMs);
-      if (status === 'healthy' || status === 'proven') this.#listener.onWorked(this.program, values);
+      if (served !== null && (status === 'healthy' || status === 'proven')) this.#listener.onWorked(this.program, served, values);
       return { ...answer, text: async () => text };
     };
   }

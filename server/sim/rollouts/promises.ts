@@ -42,6 +42,8 @@ export class Promises {
   /** When an operator last made instances switch without permits, and last released holds. */
   forcedMs = -Infinity;
   releasedMs = -Infinity;
+  /** When an operator last rolled back at once, which ignores holds. */
+  immediateMs = -Infinity;
   readonly #fleet: Fleet;
   readonly #harms = new Map<string, Harm>();
   readonly #pasts = new WeakMap<Program, Past>();
@@ -96,8 +98,8 @@ export class Promises {
     if (harm !== null) this.#pastOf(program).held.push({ values, atMs: sentMs });
   }
 
-  onWorked({ pod, values, isServing }: Program, digest: string): void {
-    if (isServing) this.#worked.set(`${pod.service.name} ${describe(values ?? {})}`, digest);
+  onWorked({ pod }: Program, values: Values, digest: string): void {
+    this.#worked.set(`${pod.service.name} ${describe(values)}`, digest);
   }
 
   onValues(program: Program, values: Values): void {
@@ -176,7 +178,7 @@ export class Promises {
     // Other values that have worked are a fix, even if they fail later.
     const digest = this.#worked.get(`${service.name} ${describe(values)}`);
     if (digest !== undefined && !this.#heldDigests.has(digest)) return;
-    const isForced = this.forcedMs > kernel().nowMs - lagMs(service) - SILENT_MS;
+    const isForced = this.immediateMs > kernel().nowMs - lagMs(service) - SILENT_MS;
     if (isForced && this.#candidatesIn(program, program.values ?? {}).length > 0) return;
     const held = all.find(
       (one) => one.atMs > this.releasedMs + TRANSIT_MS && Object.entries(one.values).every(([key, value]) => values[key] === value),

@@ -60,7 +60,7 @@ class World implements Fleet {
       harmOf: (pod, values) => promises.harmOf(pod, values),
       onInterrupt: (program) => promises.onInterrupt(program),
       onPermit: (program, state, sentMs) => promises.onPermit(program, state, sentMs),
-      onWorked: (program, digest) => promises.onWorked(program, digest),
+      onWorked: (program, values, digest) => promises.onWorked(program, values, digest),
       onRead: (instance, reply, values) => checkRead(this.history, instance, reply, values),
       onValues: (program, values) => {
         promises.onValues(program, values);
@@ -128,9 +128,9 @@ class World implements Fleet {
     if (action.type === 'rollback') {
       const rollout = [...this.history.rollouts.values()].findLast(({ namespace }) => namespace === action.namespace);
       // The call may take effect at any time until it returns.
-      if (action.immediate) promises.forcedMs = Infinity;
+      if (action.immediate) promises.forcedMs = promises.immediateMs = Infinity;
       if (rollout !== undefined) await operator.control(rollout, 'rollback', action.immediate);
-      if (action.immediate) promises.forcedMs = kernel().nowMs;
+      if (action.immediate) promises.forcedMs = promises.immediateMs = kernel().nowMs;
     } else if (action.type === 'release') {
       promises.releasedMs = Infinity;
       await operator.release(action.namespace);
