@@ -117,14 +117,19 @@ test('Connect offers the reveal permission where keys are restricted', async ({ 
   }
 });
 
-test('a change of a key that has a policy of its own path is proposed', async ({ as, api, namespace }) => {
-  const prod = `${namespace}/prod`;
-  await api.fill(prod, { 'limits/daily': 5 });
-  await api.client.policies.put(`${prod}/limits`, { review: { approvals: 1 } }, { confirm: true });
-  const service = new ServicePage(await as('admin', { at: paths.service(namespace) }));
-  await service.edit('limits/daily in prod', '6');
-  await service.review.click();
-  await service.dialog.getByRole('button', { name: /^Propose/ }).click();
-  await expect(service.dialog).toBeHidden();
-  expect((await api.client.changeRequests.close({ namespace: prod, number: 1 }, { iteration: 1 })).data.state).toBe('closed');
+test.describe('under review', () => {
+  // The review's dry run gets `review-required`, if its delay ends before the proposal.
+  test.use({ tolerated: /status of 403/ });
+
+  test('a change of a key that has a policy of its own path is proposed', async ({ as, api, namespace }) => {
+    const prod = `${namespace}/prod`;
+    await api.fill(prod, { 'limits/daily': 5 });
+    await api.client.policies.put(`${prod}/limits`, { review: { approvals: 1 } }, { confirm: true });
+    const service = new ServicePage(await as('admin', { at: paths.service(namespace) }));
+    await service.edit('limits/daily in prod', '6');
+    await service.review.click();
+    await service.dialog.getByRole('button', { name: /^Propose/ }).click();
+    await expect(service.dialog).toBeHidden();
+    expect((await api.client.changeRequests.close({ namespace: prod, number: 1 }, { iteration: 1 })).data.state).toBe('closed');
+  });
 });
