@@ -10,6 +10,7 @@ import { requestQuery } from '../shell/queries/requests.ts';
 import { Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { editOf, editsBetween } from './change-edits.ts';
+import { hasCurrentRollout } from './request-badge.tsx';
 import { RequestRollout } from './request-rollout.tsx';
 import { StepError } from './step-dialog.tsx';
 import type { RequestProps } from './use-request-step.ts';
@@ -47,12 +48,20 @@ export function ChangesSinceReview({ request }: Props): ReactElement | null {
   );
 }
 
-/** The rollouts that were followed by an edit or by another rollout, newest first. */
+/** Whether the request may still have a value whose latest rollout was rolled back. Restricted values cannot be compared, so they count. */
+export function useKeepsRolledBackValue(request: ChangeRequest): boolean {
+  const start = request.steps.findLast(({ kind }) => kind === 'rollout-start');
+  const enabled = request.rollout?.outdated === true;
+  const tried = useQuery({ ...requestQuery(useConsole().reader, request, start?.iteration), enabled }).data?.data.changes;
+  if (!enabled || tried === undefined) return request.rollout?.state === 'rolled-back';
+  return tried.some(({ key, op, value }) => request.changes.some((now) => now.key === key && now.op === op && now.value === value));
+}
+
+/** The rollouts that no longer matter, newest first. */
 export function EarlierRollouts(props: RequestProps): ReactElement[] {
-  const { steps, rollout } = props.request;
-  const starts = steps.filter(({ kind }) => kind === 'rollout-start');
+  const starts = props.request.steps.filter(({ kind }) => kind === 'rollout-start');
   return starts
-    .slice(0, rollout?.outdated === true ? undefined : -1)
+    .slice(0, hasCurrentRollout(props.request) ? -1 : undefined)
     .map((start) => <EarlierRollout key={start.step} {...props} start={start} isLatest={start === starts.at(-1)} />)
     .toReversed();
 }

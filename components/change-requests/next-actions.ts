@@ -1,9 +1,14 @@
 /** Decides which actions the page of a change request offers, and which of them comes next. */
+import { isActive } from '../../lib/contract/rollouts.ts';
 import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
-import type { RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
+import type { Rollout, RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
 import { isRolledBack } from './request-badge.tsx';
 
 export const ACTION_LABELS = {
+  advance: 'Advance',
+  resume: 'Resume',
+  pause: 'Pause',
+  rollback: 'Roll back',
   ready: 'Ready for review',
   acknowledge: 'Acknowledge',
   proposeAgain: 'Propose again',
@@ -13,7 +18,7 @@ export const ACTION_LABELS = {
   rollOut: 'Roll out gradually',
   publish: 'Publish',
   whenApproved: 'Publish when approved',
-  cancelAutoPublish: 'Cancel auto-publish',
+  cancelAutoPublish: 'Cancel the publication',
   publishAnyway: 'Publish anyway',
   publishEmergency: 'Emergency publish',
   revert: 'Revert',
@@ -22,9 +27,18 @@ export const ACTION_LABELS = {
 } as const;
 export type RequestAction = keyof typeof ACTION_LABELS;
 
+export function labelOf(action: RequestAction, { plan }: ChangeRequest): string {
+  if (plan === undefined) return ACTION_LABELS[action];
+  return action === 'cancelAutoPublish' ? 'Cancel the rollout' : ACTION_LABELS[action === 'approve' ? 'approveAndRollOut' : action];
+}
+
+/** The actions that may have a button beside the next one, most common first. */
+const COMMON = ['publish', 'approve', 'requestChanges', 'rollOut', 'whenApproved', 'cancelAutoPublish', 'revert', 'reopen'] as const;
+
 export interface Situation {
   readonly request: ChangeRequest;
   readonly preview: RolloutPreview | undefined;
+  readonly rollout: Rollout | undefined;
   readonly userId: string;
   /** Whether a revert is open or published. */
   readonly isReverted: boolean;
@@ -62,8 +76,36 @@ function helpsToProposeAgain(request: ChangeRequest): boolean {
   return request.allowed.includes('edit') && helps && isWhole && !isBlocked(request);
 }
 
-/** Returns the possible actions in the order of their buttons. `next` is null if the user waits for somebody else, or has to edit. */
-export function actionsOf(situation: Situation): { readonly actions: readonly RequestAction[]; readonly next: RequestAction | null } {
+/** Whether advancing would cut short a bake time that a policy requires. */
+export function skipsRequiredBake({ preview, rollout }: Situation): boolean {
+  return preview?.required === true && rollout?.state === 'running' && rollout.plan.bake !== 'manual';
+}
+
+function rolloutControls(situation: Situation): Partial<Record<RequestAction, boolean>> {
+  const { request, rollout } = situation;
+  if (rollout === undefined || !isActive(request.rollout?.state) || !request.allowed.includes('close')) return {};
+  if (rollout.state === 'paused') return { advance: rollout.cause === 'unaffected', resume: true, rollback: true };
+  return { advance: !skipsRequiredBake(situation) || request.allowed.includes('emergency'), pause: true, rollback: true };
+}
+
+/** The actions that would bring the request closer to its publication, best first. */
+function waysForward({ request, preview, rollout }: Situation): readonly RequestAction[] {
+  if (request.rollout?.state === 'paused') return ['advance', 'resume'];
+  if (request.rollout?.state === 'running') return rollout?.plan.bake === 'manual' ? ['advance'] : [];
+  if (isBlocked(request)) return [];
+  if (!request.approved) return ['ready', 'acknowledge', 'proposeAgain', 'approveAndRollOut', 'approve'];
+  return isRolledBack(request) || preview === undefined ? [] : ['rollOut', 'publish'];
+}
+
+interface Actions {
+  /** The primary action; undefined if the user waits for somebody else, or has to edit. */
+  readonly next: RequestAction | undefined;
+  /** At most two. */
+  readonly buttons: readonly RequestAction[];
+  readonly menu: readonly RequestAction[];
+}
+
+export function actionsOf(situation: Situation): Actions {
   const { request, userId, isReverted } = situation;
   const { state, allowed, approved, changes } = request;
   const mine = request.reviews.find(({ reviewer }) => reviewer.id === userId)?.verdict;
@@ -72,6 +114,7 @@ export function actionsOf(situation: Situation): { readonly actions: readonly Re
   const approveAndRollOut = approve && !approved && ways.rollOut === true;
   const offered: Partial<Record<RequestAction, boolean>> = {
     ...ways,
+    ...rolloutControls(situation),
     ready: state === 'draft',
     acknowledge: allowed.includes('acknowledge'),
     proposeAgain: helpsToProposeAgain(request),
@@ -84,14 +127,10 @@ export function actionsOf(situation: Situation): { readonly actions: readonly Re
     reopen: allowed.includes('reopen') && !changes.some(({ purged }) => purged === true),
     close: allowed.includes('close'),
   };
-  const candidates: readonly RequestAction[] = approved
-    ? isRolledBack(request)
-      ? []
-      : request.rollout === undefined && situation.preview !== undefined
-        ? ['rollOut', 'publish']
-        : ['rollOut']
-    : ['ready', 'acknowledge', 'proposeAgain', 'approveAndRollOut', 'approve'];
-  const next = candidates.find((action) => offered[action] === true) ?? null;
-  const others = (Object.keys(ACTION_LABELS) as RequestAction[]).filter((action) => offered[action] === true && action !== next);
-  return { actions: next === null ? others : [next, ...others], next };
+  const isOffered = (action: RequestAction | undefined): action is RequestAction => action !== undefined && offered[action] === true;
+  const next = waysForward(situation).find(isOffered);
+  const common = COMMON.filter((action) => action !== 'requestChanges' || (!approved && approve));
+  const wanted = isActive(request.rollout?.state) ? ([next ?? 'pause', 'rollback'] as const) : [next, ...common];
+  const buttons = [...new Set<RequestAction | undefined>(wanted)].filter(isOffered).slice(0, 2);
+  return { next, buttons, menu: (Object.keys(ACTION_LABELS) as RequestAction[]).filter((one) => isOffered(one) && !buttons.includes(one)) };
 }

@@ -2,22 +2,27 @@ import type { ReactElement } from 'react';
 import type { RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
 import { Badge, type Tone } from '../ui/badge.tsx';
 
-/** Whether the present changes of a request were rolled out, and rolled back. */
-export function isRolledBack({ rollout }: RequestSummary): boolean {
-  return rollout?.state === 'rolled-back' && rollout.outdated !== true;
+/** Whether the present changes of an open request were rolled out, and rolled back. */
+export function isRolledBack({ state, rollout }: RequestSummary): boolean {
+  return state === 'open' && rollout?.state === 'rolled-back' && rollout.outdated !== true;
+}
+
+/** Whether the latest rollout still matters. A rollback no longer does once the request is edited, published or closed. */
+export function hasCurrentRollout(request: RequestSummary): boolean {
+  return request.rollout !== undefined && (request.rollout.state !== 'rolled-back' || isRolledBack(request));
 }
 
 function stateOf(request: RequestSummary): readonly [label: string, tone: Tone] {
   const { state, approved, reviews, outOfDate, emergency, rollout } = request;
   if (state === 'draft') return ['Draft', 'neutral'];
   if (state === 'closed') return ['Closed', 'neutral'];
-  if (emergency !== null) return ['Published in an emergency', emergency.acknowledgedBy === null ? 'bad' : 'neutral'];
+  if (emergency !== null) return ['Published in an emergency', emergency.acknowledgedBy === null ? 'warn' : 'neutral'];
   if (state === 'published') return ['Published', 'ok'];
   if (rollout?.state === 'running') return ['Rolling out', 'accent'];
   if (rollout?.state === 'paused') return ['Rollout paused', 'warn'];
   if (outOfDate.length > 0) return ['Out of date', 'warn'];
   if (reviews.some(({ verdict }) => verdict === 'request-changes')) return ['Changes requested', 'warn'];
-  if (isRolledBack(request)) return ['Rolled back', 'bad'];
+  if (isRolledBack(request)) return ['Rolled back', 'warn'];
   if (!approved) return ['Needs approval', 'accent'];
   return reviews.length > 0 ? ['Approved', 'ok'] : ['Open', 'accent'];
 }

@@ -25,7 +25,8 @@ import type { RequestEdit } from '../../lib/contract/schemas/change-requests.ts'
 import { currentEntries } from '../entries/queries/change.ts';
 import { StepDialog, StepError } from './step-dialog.tsx';
 import { type Change, editOf, operationFor } from './change-edits.ts';
-import { Comment } from './request-timeline.tsx';
+import { isRolledBack } from './request-badge.tsx';
+import { Comment, isByUser } from './request-timeline.tsx';
 import { editWarning } from './strings.ts';
 import type { RequestProps } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
@@ -47,6 +48,8 @@ export function RequestChanges({ resolution, ...props }: RequestProps & { readon
   const [open, setOpen] = useState<Open | null>(null);
   const reveals = mayReveal(useConsole().session.grants, request.namespace);
   const edits = request.allowed.includes('edit');
+  const rollback = request.steps.findLast(({ kind }) => kind === 'rollout-rollback');
+  const hasFailed = isRolledBack(request) && rollback !== undefined && !isByUser(rollback);
   const onClose = (): void => setOpen(null);
   const renderActions = ({ key }: Edit): ReactNode => {
     const change = request.changes.find((each) => each.key === key);
@@ -63,8 +66,22 @@ export function RequestChanges({ resolution, ...props }: RequestProps & { readon
     return (
       <span className="-my-1 ml-auto flex gap-1 self-center">
         {edits && request.outOfDate.includes(key) ? (
-          <Button size="sm" look="primary" aria-label={`Resolve ${key}`} onClick={() => setOpen({ kind: 'resolve', change })}>
+          <Button
+            size="sm"
+            look={key === request.outOfDate[0] ? 'primary' : 'plain'}
+            aria-label={`Resolve ${key}`}
+            onClick={() => setOpen({ kind: 'resolve', change })}
+          >
             Resolve
+          </Button>
+        ) : edits && hasFailed && change.op === 'put' ? (
+          <Button
+            size="sm"
+            look={request.changes.length === 1 ? 'primary' : 'plain'}
+            aria-label={`Edit value of ${key}`}
+            onClick={() => setOpen({ kind: 'edit', change })}
+          >
+            Edit value
           </Button>
         ) : null}
         <Menu

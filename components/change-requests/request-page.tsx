@@ -7,7 +7,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
 import { paths } from '../shell/paths.ts';
-import { RequestBadge } from './request-badge.tsx';
+import { hasCurrentRollout, RequestBadge } from './request-badge.tsx';
 import { RequestTimeline } from './request-timeline.tsx';
 import { Ago } from '../ui/time.tsx';
 import { Button } from '../ui/button.tsx';
@@ -23,7 +23,7 @@ import { VersionLine } from '../entries/version-line.tsx';
 import { RequestActions } from './request-actions.tsx';
 import { RequestChanges } from './request-changes.tsx';
 import { RequestDetails } from './request-details.tsx';
-import { EarlierRollback, RequestRollout } from './request-rollout.tsx';
+import { RequestRollout } from './request-rollout.tsx';
 import { EditedMeanwhile, RequiredField, StepDialog, StepError } from './step-dialog.tsx';
 import { editWarning } from './strings.ts';
 import { ChangesSinceReview, EarlierRollouts } from './earlier-iterations.tsx';
@@ -99,38 +99,32 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
         ) : undefined
       }
     >
-      <div className="grid grid-cols-1 items-start gap-4 lg:grid-cols-[minmax(0,1fr)_18rem]">
-        <div className="flex flex-col gap-4">
-          {notices}
-          <OutageNotice namespaces={[namespace]} />
-          <EditedMeanwhile {...props} />
-          <RequestActions {...props} resolution={resolution} />
-          {request.rollout === undefined ? null : request.rollout.outdated === true ? (
-            <EarlierRollback {...props} />
-          ) : (
-            <RequestRollout {...props} />
-          )}
-          <ChangesSinceReview request={request} />
-          {related.description === '' ? null : (
-            <Panel>
-              <p className="text-sm break-words whitespace-pre-wrap">
-                <LinkedText text={related.description} />
-              </p>
-            </Panel>
-          )}
-          {related.notices}
-          <RequestChanges {...props} resolution={resolution} />
-          {request.state === 'open' || request.state === 'draft' ? (
-            <ReachNotice namespace={namespace} changes={request.changes} outcomes={resolution.outcomes} />
-          ) : null}
-          <Effects resolution={resolution} />
-          <EarlierRollouts {...props} />
-          <Panel title="Activity">
-            <RequestTimeline request={request} />
-            <CommentBox {...props} />
+      <div className="flex flex-col gap-4">
+        {notices}
+        <OutageNotice namespaces={[namespace]} />
+        <EditedMeanwhile {...props} />
+        <RequestActions {...props} resolution={resolution} />
+        <ChangesSinceReview request={request} />
+        <RequestChanges {...props} resolution={resolution} />
+        <Effects resolution={resolution} />
+        {related.description === '' ? null : (
+          <Panel>
+            <p className="text-sm break-words whitespace-pre-wrap">
+              <LinkedText text={related.description} />
+            </p>
           </Panel>
-        </div>
+        )}
+        {related.notices}
+        {hasCurrentRollout(request) ? <RequestRollout request={request} /> : null}
+        {request.state === 'open' || request.state === 'draft' ? (
+          <ReachNotice namespace={namespace} changes={request.changes} outcomes={resolution.outcomes} />
+        ) : null}
         <RequestDetails {...props} />
+        <EarlierRollouts {...props} />
+        <Panel title="Activity">
+          <RequestTimeline request={request} />
+          <CommentBox {...props} />
+        </Panel>
       </div>
       {editing ? (
         <StepDialog

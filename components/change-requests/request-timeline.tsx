@@ -11,13 +11,13 @@ type Step = ChangeRequest['steps'][number];
 const DOTS: Partial<Record<StepKind, string>> = {
   approve: 'bg-ok-mark',
   publish: 'bg-ok-mark',
-  'request-changes': 'bg-bad-mark',
-  'rollout-rollback': 'bg-bad-mark',
+  'request-changes': 'bg-warn-mark',
+  'rollout-rollback': 'bg-warn-mark',
   comment: 'bg-accent',
 };
 
 /** Whether a user has asked for a rollback, or caused it by an edit or a write. Steps store only the text. */
-const isByUser = ({ text, actor }: Step): boolean => text.startsWith('requested by ') || text.startsWith(`${actor.name} `);
+export const isByUser = ({ text, actor }: Step): boolean => text.startsWith('requested by ') || text.startsWith(`${actor.name} `);
 
 /** A comment below the change that it is about. */
 export function Comment({ step: { actor, time, text } }: { readonly step: Step }): ReactElement {
@@ -50,6 +50,8 @@ export function RequestTimeline({ request: { steps, changes, plan, iteration } }
               {/* The actor of an automatic rollback is the API key of an instance. The text names the cause. */}
               {step.kind === 'rollout-rollback' ? (
                 <span className="font-medium text-ink">Rolled back{isByUser(step) ? null : ' automatically'}</span>
+              ) : step.kind === 'rollout-stage' ? (
+                step.text.replace(/^stage .*?:/, 'Reached')
               ) : (
                 <>
                   <span className="font-medium text-ink">{step.actor.name}</span>{' '}
@@ -67,7 +69,7 @@ export function RequestTimeline({ request: { steps, changes, plan, iteration } }
               )}{' '}
               · <Ago time={step.time} />
             </p>
-            {step.text === '' || isBeside(step) ? null : (
+            {step.text === '' || step.kind === 'rollout-stage' || isBeside(step) ? null : (
               <p className="mt-1 rounded-md border bg-ground px-3 py-2 whitespace-pre-wrap">
                 <LinkedText text={step.text} />
               </p>

@@ -3,6 +3,7 @@
 import type { ComponentProps, ReactElement, ReactNode } from 'react';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { EditList } from '../entries/review/edit-list.tsx';
+import { confirmDeletionLabel } from '../entries/review/strings.ts';
 import { Button } from '../ui/button.tsx';
 import { useRelated } from './use-related.tsx';
 import { ChangesIn } from '../policies/environment.tsx';
@@ -16,20 +17,20 @@ import { useRequestStep } from './use-request-step.ts';
 export interface StepDialogProps extends RequestProps {
   readonly title: string;
   readonly lead?: string | undefined;
-  readonly submit: string;
+  readonly submit?: string;
   /** Returns the step for the fields of the form. */
   readonly call: (api: Parameters<StepCall>[0], form: FormData) => ReturnType<StepCall>;
   readonly onClose: () => void;
   readonly children: ReactNode;
 }
 
-export function messageOf(error: Error): string {
+function messageOf(error: Error): string {
   const isEdited = isConfmanError(error) && error.code === 'iteration-changed';
   return isEdited ? 'This request was edited. Read its changes, then try again.' : error.message;
 }
 
 /** A form that runs one step of a change request. It stays open if the step fails. */
-export function StepDialog({ title, lead, submit, call, onClose, children, ...props }: StepDialogProps): ReactElement {
+export function StepDialog({ title, lead, submit = title, call, onClose, children, ...props }: StepDialogProps): ReactElement {
   const { pending, error, run } = useRequestStep(props);
   return (
     <FormDialog
@@ -89,4 +90,8 @@ export function RequiredField({ label, error, ...input }: ComponentProps<'input'
       {(control) => <TextInput {...control} required {...input} />}
     </Field>
   );
+}
+
+export function ConfirmName({ request: { namespace } }: Pick<RequestProps, 'request'>): ReactElement {
+  return <RequiredField label={confirmDeletionLabel(namespace)} name="name" pattern={namespace.replaceAll('.', '\\.')} />;
 }

@@ -109,17 +109,10 @@ export function EnvironmentLine({ namespace }: { readonly namespace: string }): 
   return colour === null ? null : <div aria-hidden data-colour={colour.value} className="h-1 shrink-0 bg-(--env)" />;
 }
 
-/** Head of a dialog that changes something. It names the namespace, with its label and colour. */
+/** Head of a dialog that changes something. It names the namespace, with its label. */
 export function ChangesIn({ namespace }: { readonly namespace: string }): ReactElement {
-  const { colour } = useEnvironment(namespace);
   return (
-    <div
-      data-colour={colour?.value ?? 'grey'}
-      className={cx(
-        'flex flex-wrap items-center gap-x-2 gap-y-1 border-b px-4 py-1.5 text-xs',
-        colour === null ? 'bg-sunken text-ink-soft' : 'border-(--env)/40 bg-(--env-wash) text-(--env)',
-      )}
-    >
+    <div className="flex flex-wrap items-center gap-x-2 gap-y-1 border-b bg-sunken px-4 py-1.5 text-xs text-ink-soft">
       <span className="min-w-0 font-mono break-all">{namespace}</span>
       <EnvironmentBadge namespace={namespace} className="ml-auto" />
     </div>

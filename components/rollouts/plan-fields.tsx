@@ -6,8 +6,10 @@ import { MAX_UNAVAILABLE_DEFAULT } from '../../lib/contract/instances.ts';
 import { planMs } from '../../lib/contract/rollouts.ts';
 import type { RolloutPlan, RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
 import { parseLimit, parseStages } from '../policies/plan-input.ts';
-import { errorAt } from '../shell/field-errors.ts';
+import { planText } from '../policies/strings.ts';
+import { Button } from '../ui/button.tsx';
 import { Field, TextInput } from '../ui/field.tsx';
+import { RolloutCoverage } from './rollout-coverage.tsx';
 
 const LABELS = {
   stages: 'Stages',
@@ -51,41 +53,51 @@ export function planOf(input: PlanInput): (RolloutPlan & { readonly stages: numb
   return { stages: parseStages(input.stages), bake: input.bake.trim(), timeout: input.timeout.trim(), maxUnavailable };
 }
 
-/** Whether an error of the API is about one of the fields. */
-export function isPlanError(error: Error): boolean {
-  return Object.keys(LABELS).some((name) => errorAt(error, `/rollout/${name}`) !== null);
-}
-
-export interface PlanFieldsProps {
+interface PlanChoiceProps {
   readonly preview: RolloutPreview;
-  readonly input: PlanInput;
-  readonly error?: Error | null;
-  readonly readOnly: boolean;
-  readonly onChange: (input: PlanInput) => void;
+  /** null for the plan of the policy. */
+  readonly input: PlanInput | null;
+  readonly readOnly?: boolean;
+  readonly onChange: (input: PlanInput | null) => void;
 }
 
-/** The fields of a rollout plan, and its effect on the connected instances. */
-export function PlanFields({ preview, input, error = null, readOnly, onChange }: PlanFieldsProps): ReactElement {
-  const [faults, plan] = [faultsOf(input), planOf(input)];
-  const names = (Object.keys(LABELS) as Name[]).filter((name) => input[name] !== undefined);
+const focusFirst = (fields: HTMLElement | null): void => fields?.querySelector('input')?.focus();
+
+/** What a rollout would do to the connected instances. The fields of its plan are one click away. */
+export function PlanChoice({ preview, input, readOnly = false, onChange }: PlanChoiceProps): ReactElement {
+  const plan = input === null ? preview.plan : planOf(input);
+  const names = (Object.keys(LABELS) as Name[]).filter((name) => input?.[name] !== undefined);
   return (
     <>
-      <div className="grid grid-cols-2 gap-3 md:grid-cols-4">
-        {names.map((name) => (
-          <Field key={name} label={LABELS[name]} error={faults[name] ?? errorAt(error, `/rollout/${name}`)}>
-            {(control) => (
-              <TextInput
-                {...control}
-                required
-                value={input[name]}
-                readOnly={readOnly}
-                onChange={({ target }) => onChange({ ...input, [name]: target.value })}
-              />
-            )}
-          </Field>
-        ))}
+      <RolloutCoverage preview={preview} />
+      {input === null ? null : (
+        <div ref={focusFirst} className="grid grid-cols-2 gap-3 md:grid-cols-4">
+          {names.map((name) => (
+            <Field key={name} label={LABELS[name]} error={faultsOf(input)[name] ?? null}>
+              {(control) => (
+                <TextInput
+                  {...control}
+                  required
+                  value={input[name]}
+                  readOnly={readOnly}
+                  onChange={({ target }) => onChange({ ...input, [name]: target.value })}
+                />
+              )}
+            </Field>
+          ))}
+        </div>
+      )}
+      <div className="flex flex-wrap items-center justify-between gap-2">
+        <output className="text-sm font-medium">{plan === null ? null : planEffect(plan, preview)}</output>
+        {preview.required || readOnly ? null : (
+          <Button size="sm" onClick={() => onChange(input === null ? planInputOf(preview) : null)}>
+            {input === null ? 'Change the plan' : 'Discard this plan'}
+          </Button>
+        )}
       </div>
-      <output className="min-h-5 text-sm font-medium">{plan === null ? null : planEffect(plan, preview)}</output>
+      {preview.required ? (
+        <p className="text-xs text-ink-soft">A policy requires a rollout with this plan. {planText(preview.plan)}</p>
+      ) : null}
     </>
   );
 }

@@ -89,7 +89,7 @@ function HoldNotice({
   return (
     <Notice look="bad" title={`${namespace}: ${status}`} actions={useMay('editor', namespace) ? release : undefined}>
       Write a fix, or release the hold, so that another instance tries the same values.
-      {isBlocked ? ' None does while the instances that are down use up maxUnavailable.' : null}
+      {isBlocked ? ' None does while too many instances are down (Maximum unavailable).' : null}
       <p role="alert" className="font-medium text-bad empty:hidden">
         {error?.message}
       </p>

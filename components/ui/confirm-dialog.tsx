@@ -3,7 +3,7 @@
 import type { ReactElement, ReactNode } from 'react';
 import { useRef } from 'react';
 import { Button } from './button.tsx';
-import { Dialog, DialogBody, DialogFooter } from './dialog.tsx';
+import { Dialog, DialogBody, DialogFooter, DialogNotices } from './dialog.tsx';
 import type { FormError } from './form-dialog.tsx';
 import { ErrorNotice } from './form-dialog.tsx';
 
@@ -41,10 +41,8 @@ export function ConfirmDialog({
   const cancel = useRef<HTMLButtonElement>(null);
   return (
     <Dialog open onOpenChange={(open) => (open || pending ? undefined : onClose())} title={title} initialFocus={cancel}>
-      <DialogBody className="flex flex-col gap-3">
-        <div className="flex flex-col gap-3 text-ink-soft">{children}</div>
-        {error === null ? null : <ErrorNotice error={error} />}
-      </DialogBody>
+      <DialogBody className="flex flex-col gap-3 text-ink-soft">{children}</DialogBody>
+      <DialogNotices>{error === null ? null : <ErrorNotice error={error} />}</DialogNotices>
       <DialogFooter>
         <Button ref={cancel} look="quiet" onClick={onClose} disabled={pending}>
           Cancel

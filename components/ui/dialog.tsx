@@ -12,7 +12,7 @@ import { useNonce } from './nonce.tsx';
 import { NestedDialogContext } from './nested-dialog.ts';
 
 const SIZES = {
-  narrow: 'sm:top-[12vh] sm:max-h-[76vh] sm:w-[30rem]',
+  narrow: 'sm:top-[10vh] sm:max-h-[85vh] sm:w-[30rem]',
   medium: 'sm:top-[5vh] sm:max-h-[90vh] sm:w-[min(58rem,94vw)]',
   wide: 'sm:top-[5vh] sm:max-h-[90vh] sm:w-[min(72rem,94vw)]',
 } as const;
@@ -79,7 +79,7 @@ export function Dialog({
             {where}
             <header className="flex items-start gap-3 border-b px-4 py-3">
               <div className="min-w-0 flex-1">
-                <Base.Title className="text-base font-semibold">{title}</Base.Title>
+                <Base.Title className="text-base font-semibold break-words">{title}</Base.Title>
                 {description === undefined ? null : (
                   <Base.Description className="mt-0.5 text-sm text-ink-soft">{description}</Base.Description>
                 )}
@@ -116,6 +116,16 @@ export function DialogBody({
   readonly className?: string | undefined;
 }): ReactElement {
   return <div className={cx('scroll-thin min-h-0 flex-1 overflow-auto px-4 py-4', className)}>{children}</div>;
+}
+
+/** Failures and warnings that must not scroll away with the body. Its height is limited, so that they displace neither body nor buttons. */
+export function DialogNotices({ children }: { readonly children: ReactNode }): ReactElement {
+  return (
+    // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- a long error must scroll by keyboard too
+    <div tabIndex={0} className="flex max-h-[28dvh] shrink-0 flex-col gap-2 overflow-auto px-4 py-2 -outline-offset-2 empty:hidden">
+      {children}
+    </div>
+  );
 }
 
 export function DialogFooter({ children }: { readonly children: ReactNode }): ReactElement {

@@ -4,7 +4,7 @@ import type { ReactElement, ReactNode, RefObject, SubmitEvent } from 'react';
 import { useRef } from 'react';
 import { Button } from './button.tsx';
 import type { DialogProps } from './dialog.tsx';
-import { Dialog, DialogBody, DialogFooter } from './dialog.tsx';
+import { Dialog, DialogBody, DialogFooter, DialogNotices } from './dialog.tsx';
 import { Notice } from './notice.tsx';
 
 export interface FormError {
@@ -69,10 +69,10 @@ export function FormDialog(props: FormDialogProps): ReactElement {
         className="flex min-h-0 flex-col"
       >
         <DialogBody className={layout}>{props.children}</DialogBody>
-        <div className="flex flex-col gap-3 px-4 py-3 empty:hidden">
+        <DialogNotices>
           {error === null ? null : <ErrorNotice error={typeof error === 'string' ? { title: error } : error} />}
           {props.notices}
-        </div>
+        </DialogNotices>
         <DialogFooter>
           {props.actions}
           <Button ref={cancelButton} disabled={pending} onClick={onClose}>

@@ -51,7 +51,7 @@ function Part({ part }: { readonly part: MenuPart }): ReactElement {
     case 'action':
       return (
         <Base.Item className={cx(itemStyle, 'items-center')} onClick={part.onChoose}>
-          <part.Icon aria-hidden />
+          {part.Icon && <part.Icon aria-hidden />}
           {part.label}
         </Base.Item>
       );

@@ -16,7 +16,7 @@ export interface MenuChoice {
 
 /** Part of a menu. The parts are shown from top to bottom. */
 export type MenuPart =
-  | { readonly kind: 'action'; readonly label: string; readonly Icon: LucideIcon; readonly onChoose: () => void }
+  | { readonly kind: 'action'; readonly label: string; readonly Icon?: LucideIcon; readonly onChoose: () => void }
   | MenuChoice
   /** A setting that is on or off. The menu stays open after a click. */
   | { readonly kind: 'toggle'; readonly label: string; readonly checked: boolean; readonly onToggle: (checked: boolean) => void }

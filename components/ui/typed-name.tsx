@@ -14,6 +14,7 @@ export function TypedName({ label, value, onChange }: TypedNameProps): ReactElem
       {(control) => (
         <TextInput
           {...control}
+          data-confirms
           value={value}
           onChange={(event) => onChange(event.target.value)}
           className="font-mono"

@@ -8,13 +8,13 @@ import { publishAndRevert, RequestPage } from '../pages/request-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { SettingsPage } from '../pages/settings-page.ts';
 import type { Api } from '../support/api.ts';
-import { expect, expectAccessible, test } from '../support/fixtures.ts';
+import { expectDialogFits } from '../support/dialog-fit.ts';
+import { expect, expectAccessible, REFUSED_DRY_RUN, test } from '../support/fixtures.ts';
 import { acceptInvitation } from '../support/invitation.ts';
 import { expectUsableEverywhere } from '../support/appearance.ts';
 import { uniqueName } from '../support/names.ts';
 
-// The dry run of a valid value in a namespace under review is answered with `review-required`.
-test.use({ tolerated: /status of 403/ });
+test.use({ tolerated: REFUSED_DRY_RUN });
 
 /** Invites a user, and signs the page in as them. */
 async function invited(api: Api, page: Page, role: Role, namespace: string): Promise<RequestPage> {
@@ -60,7 +60,8 @@ test('an emergency outdates a request, whose merge needs a new review', async ({
   await entry.replaceValue('asia');
   await entry.reviewButton.click();
   await ana.button('Propose').click();
-  await ana.button('Emergency publish').click();
+  await ana.choose('Emergency publish');
+  await expectDialogFits(ana.page);
   await ana.page.getByLabel('Reason').fill('Outage');
   await ana.page.keyboard.press('Enter');
   await expect(ana.main).toContainText('an approver has to acknowledge it');
@@ -68,10 +69,12 @@ test('an emergency outdates a request, whose merge needs a new review', async ({
 
   await ana.page.goto(ben.page.url());
   await ana.button('Request changes').click();
+  await expectDialogFits(ana.page);
   await ana.page.getByRole('dialog').getByRole('button', { name: 'Request changes' }).click();
   await expect(ben.main).toContainText('requested changes');
   await ben.button('Resolve region').click();
   await expect(ben.page.getByRole('dialog', { name: 'Resolve region' })).toBeVisible();
+  await expectDialogFits(ben.page);
   await ben.page.getByRole('radio', { name: 'Mine', exact: true }).check();
   await ben.page.getByRole('button', { name: /^Save result/ }).click();
   await expect(ana.main).toContainText('asia → us');
@@ -196,8 +199,7 @@ test('a reviewer rolls out from the home page in three clicks, and later sees th
     await expect(ben.main).toContainText('The proposed values are the same');
     await expect(ben.page.getByRole('list', { name: 'Instances' })).toContainText('apply failed');
 
-    await ana.button('Actions for pool').click();
-    await ana.page.getByRole('menuitem', { name: 'Edit value' }).click();
+    await ana.button('Edit value of pool').click();
     await service.dialog.locator('.cm-content').press('Delete');
     await service.dialog.getByRole('button', { name: 'Close' }).click();
     await ana.button('Keep editing').click();
@@ -210,9 +212,12 @@ test('a reviewer rolls out from the home page in three clicks, and later sees th
     await expectAccessible(ben.page);
 
     await ana.button('Roll out gradually').click();
+    await ana.button('Change the plan').click();
+    await expectDialogFits(ana.page);
     await ana.page.getByLabel('Stages').fill('50%, 100%');
     await ana.page.keyboard.press('Enter');
     await expect(ben.main).toContainText(/Rolls out after approval[^]*Stages: 50%, 100%/);
+    await expect(ana.button('Cancel the rollout')).toBeVisible();
     await ben.button('I have read them').click();
     await ben.page.getByRole('textbox', { name: 'Comment' }).fill('Better');
     await expect(ben.main).toContainText('Approving also sends your comment');
@@ -249,8 +254,10 @@ test('a request that all approvers have edited can be proposed again', async ({ 
   await ben.page.goto(paths.request({ namespace: `${namespace}/prod`, number: 1 }));
   await ben.button('Edit title and description').click();
   await expect(ben.page.getByRole('dialog')).toContainText('Too few approvers would remain');
+  await expectDialogFits(ben.page);
   await ben.button('Save').click();
   await ben.button('Propose again').click();
+  await expectDialogFits(ben.page);
   await ben.button('Close and propose a copy').click();
   await expect(ben.page).toHaveURL(/number=2/);
   await ana.page.goto(ben.page.url());

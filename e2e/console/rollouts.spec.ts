@@ -44,7 +44,7 @@ test(
       await page.getByLabel('Stages').fill('10%, 100%');
       await expect(entry.review).toContainText('Reaches 1, then all 3 instances');
       await page.keyboard.press('Enter');
-      await expect(request.main).toContainText(/Stage 1 · 10%1 of 1 accepted/);
+      await expect(request.main).toContainText('1 of 3 instances1 of 1 accepted');
       await expect(page.getByRole('list', { name: 'Services' })).toHaveText('web: 1 of 3 selected, 1 accepted');
       await expectAccessible(page);
 
@@ -54,6 +54,7 @@ test(
       await expect(request.main).toContainText('2 instances never saw it');
 
       await request.button('Roll out gradually').click();
+      await request.button('Change the plan').click();
       await page.getByLabel('Stages').fill('100');
       await page.getByLabel('Maximum unavailable').fill('1');
       await page.keyboard.press('Enter');
@@ -76,13 +77,14 @@ test(
 
       fails = true;
       await request.button('Roll out gradually').click();
+      await request.button('Change the plan').click();
       await page.getByLabel('Stages').fill('20, 100');
       await page.keyboard.press('Enter');
       await expect(page.getByRole('list', { name: 'Instances' })).toContainText(/apply failed.*Rejected: invalid value/);
       await expect(request.main).not.toContainText('Approved');
       await expect(request.main.getByText('The rollout of iteration 1 was rolled back')).toHaveCount(2);
       await expect(request.main.getByText('Rolled back automatically')).toHaveCount(1);
-      await request.button('Publish anyway').click();
+      await request.choose('Publish anyway');
       await expect(entry.review).toContainText('with no automatic rollback');
       expect(await api.values(namespace)).toEqual({ region: 'eu' });
 

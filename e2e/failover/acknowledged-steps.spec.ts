@@ -41,7 +41,7 @@ test('a request shows each step that its node has not applied, or hides its acti
   await page.getByRole('textbox', { name: 'Comment' }).fill('Looks fine');
   await click(page, 'Comment');
   await expect(page.getByRole('list', { name: 'Activity' })).toContainText('Looks fine');
-  await click(page, 'Close request');
+  await new RequestPage(page).choose('Close request');
   await click(page, 'Reopen');
   await expect(main).toContainText('Ready to publish');
   await page.screenshot({ path: info.outputPath('shown.png') });

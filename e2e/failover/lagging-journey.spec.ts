@@ -6,6 +6,7 @@ import { ClusterPage } from '../pages/cluster-page.ts';
 import { ConfigPages } from '../pages/config-pages.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { HistoryPage } from '../pages/history-page.ts';
+import { RequestPage } from '../pages/request-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { SettingsPage } from '../pages/settings-page.ts';
 import { ShardsPage } from '../pages/shards-page.ts';
@@ -147,13 +148,14 @@ test('the tutorial, and a review with rollout and rollback, succeed on a node th
     await service.review.click();
     await dialog.getByRole('textbox').fill(`Batches of ${value}`);
     await click(page, 'Propose');
-    await expect(main).toContainText('requires 1 more approval');
+    await expect(main).toContainText('Needs 1 approval.');
     await new Shell(reviewer).open(paths.home);
     await reviewer
       .getByRole('link', { name: `Batches of ${value}` })
       .first()
       .click();
     await click(reviewer, 'Approve and roll out');
+    await click(reviewer, 'Change the plan');
     await reviewer.getByLabel('Stages').fill('50%, 100%');
     await reviewer.getByLabel('Bake time').fill(bake);
     await reviewer.keyboard.press('Enter');
@@ -168,7 +170,7 @@ test('the tutorial, and a review with rollout and rollback, succeed on a node th
       await click(page, 'Roll back');
       await expect(main).toContainText('1 instance never saw it');
       await expect.poll(() => sizes).toEqual(['50', '50']);
-      await click(page, 'Close request');
+      await new RequestPage(page).choose('Close request');
       await expect(page.getByRole('button', { name: 'Reopen' })).toBeVisible();
     });
     await test.step('catch a bad value', async () => {

@@ -18,6 +18,12 @@ export class RequestPage {
     return this.page.getByRole('button', { name, exact: true });
   }
 
+  /** Chooses an action that has no button of its own. */
+  async choose(name: string): Promise<void> {
+    await this.button('More actions').click();
+    await this.page.getByRole('menuitem', { name, exact: true }).click();
+  }
+
   /** Opens the only request that waits for this user. */
   async openFromInbox(title: string): Promise<void> {
     await this.page.getByRole('link', { name: /^Requests ?1 waiting for you/ }).click();
@@ -33,7 +39,7 @@ export async function publishAndRevert(author: RequestPage, approver: RequestPag
   await service.review.click();
   await service.dialog.getByRole('textbox').fill('Larger pool');
   await author.button('Propose').click();
-  await expect(author.main).toContainText('requires 1 more approval');
+  await expect(author.main).toContainText('Needs 1 approval.');
   await expect(author.main).toContainText('another user has to approve it');
   await expect(author.button('Approve').or(author.button('Publish'))).toHaveCount(0);
 
@@ -53,7 +59,7 @@ export async function publishAndRevert(author: RequestPage, approver: RequestPag
 
   await author.button('Revert').click();
   await author.button('Publish when approved').click();
-  await expect(author.button('Cancel auto-publish')).toBeVisible();
+  await expect(author.button('Cancel the publication')).toBeVisible();
   await approver.openFromInbox('Revert');
   await approver.button('Approve').click();
   await expect.poll(pool).toBe('20');

@@ -1,4 +1,5 @@
 import type { Locator, Page } from '@playwright/test';
+import { expectDialogFits } from '../support/dialog-fit.ts';
 import { ConfigPages } from './config-pages.ts';
 
 /** The keys of a service across its environments. */
@@ -40,5 +41,6 @@ export class ServicePage {
   async replaceInDialog(value: string): Promise<void> {
     await this.dialog.locator('.cm-content').press('ControlOrMeta+a');
     await this.dialog.page().keyboard.insertText(value);
+    await expectDialogFits(this.page);
   }
 }

@@ -93,7 +93,7 @@ async function request(page: Page, api: Api): Promise<void> {
   await page.getByText('commented').waitFor();
   await acceptInvitation(api, page.request, { username: 'ben', role: 'editor' });
   await page.reload();
-  await page.getByText('up to date').waitFor();
+  await page.getByRole('button', { name: 'Approve and roll out' }).waitFor();
 }
 
 async function newKey(page: Page): Promise<void> {

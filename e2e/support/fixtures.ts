@@ -8,6 +8,7 @@ import type { Role } from '../../lib/contract/model.ts';
 import { Api } from './api.ts';
 import type { ConsoleCluster } from './cluster.ts';
 import { Cluster } from './cluster.ts';
+import { expectDialogFits, MODAL } from './dialog-fit.ts';
 import { PagePool } from './page-pool.ts';
 import { uniqueName } from './names.ts';
 
@@ -119,10 +120,14 @@ async function slowDown(context: BrowserContext): Promise<void> {
 /** Answers that a page expects and deals with are no complaints, though browsers write each to the console. */
 const expected = /Failed to load resource: the server responded with a status of (?:401|404|409|412|422|503)/;
 
+/** A review validates values with a dry run. Where approval is required, a valid one gets `review-required`. */
+export const REFUSED_DRY_RUN = /status of 403 .*[?&]dryRun=/;
+
 function listen(page: Page, complaints: string[], tolerated: RegExp | null): void {
   page.on('console', (message) => {
     const complains = (message.type() === 'error' || message.type() === 'warning') && !expected.test(message.text());
-    if (complains && tolerated?.test(message.text()) !== true) complaints.push(message.text());
+    const text = `${message.text()} at ${message.location().url}`;
+    if (complains && tolerated?.test(text) !== true) complaints.push(text);
   });
   page.on('pageerror', (error) => complaints.push(error.stack ?? error.message));
 }
@@ -135,6 +140,7 @@ export const COLOUR_RULES: readonly string[] = ['color-contrast', 'link-in-text-
 
 /**
  * Looks for what people with disabilities would stumble over, once nothing moves: what fades in has no colours to judge by yet.
+ * An open dialog also has to fit small screens.
  *
  * @param within looks at that part alone, where the page around it was looked at before: a whole page takes seconds
  * @param rules of axe to judge by; all that it has on unless told otherwise
@@ -154,6 +160,7 @@ export async function expectAccessible(page: Page, within?: 'dialog' | 'menu', r
       `${id}: ${help}\n${nodes.map(({ html, failureSummary }) => `  ${html}\n  ${failureSummary ?? ''}`).join('\n')}`,
   );
   expect(said).toEqual([]);
+  if (rules === undefined && (await page.locator(MODAL).count()) > 0) await expectDialogFits(page);
 }
 
 /** Whether nothing in a page is on its way in, out or elsewhere. What moves for as long as it is there does not count. */

@@ -48,11 +48,7 @@ export function DetailDialog({ sides, row, renderMissing, onBring, onClose }: De
       title={key}
       description={<StateTag row={row} sides={sides} />}
     >
-      <DialogBody className="flex flex-col gap-3">
-        <div className="grid gap-3 sm:grid-cols-2">
-          <Side name={toName} namespace={to} entryKey={key} side={right} missing={renderMissing(to)} />
-          <Side name={fromName} namespace={from} entryKey={key} side={left} missing={times ? 'missing' : renderMissing(from)} />
-        </div>
+      <DialogBody className="flex flex-col gap-3 *:flex-none">
         {row.renamed === null ? null : <p className="text-sm text-ink-soft">{renamedHint(row.renamed)}</p>}
         {left !== null && right !== null && left.type !== right.type ? (
           <p className="text-sm">
@@ -78,6 +74,10 @@ export function DetailDialog({ sides, row, renderMissing, onBring, onClose }: De
             <Button onClick={() => setShown(true)}>Show the value of {key}</Button>
           </>
         )}
+        <div className="grid gap-3 sm:grid-cols-2">
+          <Side name={toName} namespace={to} entryKey={key} side={right} missing={renderMissing(to)} />
+          <Side name={fromName} namespace={from} entryKey={key} side={left} missing={times ? 'missing' : renderMissing(from)} />
+        </div>
       </DialogBody>
       <DialogFooter>
         <Button ref={close} onClick={onClose}>

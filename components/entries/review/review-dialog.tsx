@@ -1,7 +1,7 @@
 'use client';
 
 import type { ReactElement, ReactNode, SyntheticEvent } from 'react';
-import { Fragment, useMemo, useRef, useState } from 'react';
+import { useMemo, useRef, useState } from 'react';
 import { OverlapNotice } from './overlap-notice.tsx';
 import { useRolloutOffer } from './use-rollout-offer.tsx';
 import type { RolloutPlan } from '../../../lib/contract/schemas/rollouts.ts';
@@ -9,7 +9,7 @@ import { formatNumber } from '../../ui/format.ts';
 import { MessageField } from '../../ui/message-field.tsx';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
-import { Dialog, DialogFooter } from '../../ui/dialog.tsx';
+import { Dialog, DialogFooter, DialogNotices } from '../../ui/dialog.tsx';
 import { CheckField } from '../../ui/form-fields.tsx';
 import { Kbd } from '../../ui/kbd.tsx';
 import { Notice } from '../../ui/notice.tsx';
@@ -75,7 +75,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const message = useRef<HTMLInputElement>(null);
   const { groups, namespaces: proposed, waiting, obstacle } = useSaveOrder(resolution, props.deletes);
   const batches = useMemo(() => batchesOf(edits).length, [edits]);
-  const { guarded, isConfirmed, fields } = useConfirmation(props);
+  const { guarded, unconfirmed, fields } = useConfirmation(props);
   const [draft, setDraft] = useState(false);
   const { audience, isOptional, isOnlyWay, isEdited, plan } = useRolloutOffer(
     props.rollouts,
@@ -87,12 +87,13 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const chosen = useRef<RolloutPlan>(undefined);
   const mayDraft = !isEdited && waiting.size === 0;
   const isPreviewed = !resolution.isLoading && obstacle === null;
-  const ready = [props.ready, isPreviewed, isConfirmed, !saving, plan !== null].every(Boolean);
+  const ready = [props.ready, isPreviewed, unconfirmed === -1, !saving, plan !== null].every(Boolean);
   const submit = (event: SyntheticEvent, gradually = false): void => {
     event.preventDefault();
     // Repeating a rollout whose outcome is unknown must not turn it into a direct write.
     if (!locked) chosen.current = gradually || isOnlyWay ? (plan ?? undefined) : undefined;
     if (ready) props.onSubmit({ confirmed: guarded, proposed, draft: draft && mayDraft, rollout: chosen.current });
+    else form.current?.querySelectorAll<HTMLElement>('[data-confirms]')[unconfirmed]?.focus();
   };
   return (
     <Dialog
@@ -111,30 +112,36 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         onSubmit={submit}
         onKeyDown={(event) => (event.key === 'Enter' && (event.ctrlKey || event.metaKey) ? submit(event) : undefined)}
       >
-        <div className="flex flex-col gap-2 px-4 pt-4 empty:hidden">
-          <OutageNotice namespaces={groups.map(({ namespace }) => namespace)} />
-          {props.notices}
-          {obstacle === null ? null : <Notice look="bad" live="polite" title={obstacle} />}
-          <RolloutNotices previews={props.rollouts} entries={edits} />
+        <ReviewBody groups={groups} resolution={resolution} split={split} locked={locked} onSkip={props.onSkip} source={children}>
+          {fields}
           {locked ? null : <OverlapNotice edits={edits} />}
-        </div>
-        <ReviewBody groups={groups} resolution={resolution} split={split} locked={locked} onSkip={props.onSkip}>
-          {children}
-        </ReviewBody>
-        {/* These fields are outside the scrolling part, so that focusing them never hides the first changes. */}
-        <div className="flex flex-col gap-3 border-t px-4 py-3">
-          <ProposalNotice
+          {groups.map((group) => (
+            <ReachNotice key={group.namespace} namespace={group.namespace} changes={group.edits} outcomes={resolution.outcomes} />
+          ))}
+          <ProposalNote
             namespaces={proposed}
             waiting={waiting}
             draft={mayDraft ? draft : null}
             onDraft={locked ? () => undefined : setDraft}
           />
           {audience}
+        </ReviewBody>
+        <DialogNotices>
+          {props.notices}
+          <OutageNotice namespaces={groups.map(({ namespace }) => namespace)} />
+          {obstacle === null ? null : <Notice look="bad" live="polite" title={obstacle} />}
+          <RolloutNotices previews={props.rollouts} entries={edits} />
+        </DialogNotices>
+        {/* The message is outside the scrolling part, so that focusing it never hides the first changes. */}
+        <div className="border-t px-4 py-3">
           <MessageField value={props.message} onChange={locked ? () => undefined : props.onMessage} field={message} />
-          {fields}
         </div>
         <DialogFooter>
-          {edits.length < 2 ? null : <Atomicity batches={batches} namespaces={groups.length} />}
+          <p className="mr-auto text-xs text-ink-soft empty:hidden max-sm:basis-full">
+            {unconfirmed === -1
+              ? atomicityText(edits.length, batches, groups.length)
+              : `To confirm, type ${guarded[unconfirmed]} below the changes.`}
+          </p>
           {saving && batches > 1 ? (
             <Button onClick={onStop}>Stop</Button>
           ) : (
@@ -164,57 +171,47 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   );
 }
 
-interface ProposalNoticeProps extends Pick<SaveOrder, 'namespaces' | 'waiting'> {
+interface ProposalNoteProps extends Pick<SaveOrder, 'namespaces' | 'waiting'> {
   /** null if it cannot be a draft, which stores no plan, and whose opening starts another iteration than others wait for. */
   readonly draft: boolean | null;
   readonly onDraft: (draft: boolean) => void;
 }
 
-function ProposalNotice({ namespaces, waiting, draft, onDraft }: ProposalNoticeProps): ReactElement | null {
+function ProposalNote({ namespaces, waiting, draft, onDraft }: ProposalNoteProps): ReactElement | null {
   if (namespaces.length === 0) return null;
-  if (waiting.size > 0) {
-    const [first, later] = [new Set([...waiting.values()].flat()), waiting.keys()].map((some) => joinTruncated([...some], NAMED_MAX));
-    return (
-      <Notice look="info" title={`This becomes ${namespaces.length} change requests. Your message is their title.`}>
-        The changes to {later} wait for those to {first}.
-      </Notice>
-    );
-  }
+  const [first, later] = [new Set([...waiting.values()].flat()), waiting.keys()].map((some) => joinTruncated([...some], NAMED_MAX));
   return (
-    <Notice
-      look="info"
-      title={`Changes to ${namespaces.join(', ')} need approval, so they become a change request. Your message is its title.`}
-    >
+    <div className="flex flex-col gap-1 text-sm break-words text-ink-soft">
+      {waiting.size > 0
+        ? `This becomes ${namespaces.length} change requests, titled with your message. The changes to ${later} wait for those to ${first}.`
+        : `Changes to ${namespaces.join(', ')} need approval. Your message is the title of the request.`}
       {draft === null ? null : (
         <CheckField checked={draft} onChange={onDraft}>
           Keep it as a draft that only I can see
         </CheckField>
       )}
-    </Notice>
+    </div>
   );
 }
 
-function Atomicity({ batches, namespaces }: { readonly batches: number; readonly namespaces: number }): ReactElement {
-  return (
-    <p className="mr-auto text-xs text-ink-soft max-sm:basis-full">
-      {batches > namespaces
-        ? `Saved in ${formatNumber(batches)} batches of up to 128 keys. Each batch is atomic.`
-        : batches > 1
-          ? 'Each environment is saved atomically, in this order.'
-          : 'Saved together, or not at all.'}
-    </p>
-  );
+function atomicityText(edits: number, batches: number, namespaces: number): string | null {
+  if (edits < 2) return null;
+  if (batches > namespaces) return `Saved in ${formatNumber(batches)} batches of up to 128 keys. Each batch is atomic.`;
+  return batches > 1 ? 'Each environment is saved atomically, in this order.' : 'Saved together, or not at all.';
 }
 
+/** The scrolling part: the fields that produce the edits (`source`), the diff, and then everything else. */
 function ReviewBody({
   groups,
   resolution,
   split,
   locked,
   onSkip,
+  source,
   children,
 }: Pick<ReviewDialogProps, 'resolution' | 'split' | 'locked' | 'onSkip' | 'children'> & {
   readonly groups: readonly EditBatch[];
+  readonly source: ReactNode;
 }): ReactElement {
   return (
     <div
@@ -225,21 +222,16 @@ function ReviewBody({
         split && 'lg:grid-cols-2',
       )}
     >
-      {children === undefined ? null : (
+      {source === undefined ? null : (
         <fieldset disabled={locked} className="flex min-w-0 flex-col gap-3">
-          {children}
+          {source}
         </fieldset>
       )}
       <div className="flex flex-col gap-3 empty:hidden">
         {resolution.isLoading ? (
           <SkeletonLines lines={3} />
         ) : (
-          groups.map(({ namespace, edits }) => (
-            <Fragment key={namespace}>
-              <EditList namespace={namespace} edits={edits} onSkip={onSkip} />
-              <ReachNotice namespace={namespace} changes={edits} outcomes={resolution.outcomes} />
-            </Fragment>
-          ))
+          groups.map(({ namespace, edits }) => <EditList key={namespace} namespace={namespace} edits={edits} onSkip={onSkip} />)
         )}
         <Effects resolution={resolution} />
         {split && groups.length === 0 ? (
@@ -247,6 +239,7 @@ function ReviewBody({
             New and changed entries appear here.
           </p>
         ) : null}
+        {children}
       </div>
     </div>
   );
@@ -255,7 +248,8 @@ function ReviewBody({
 /** Asks for the names of the namespaces in which the deletions have to be confirmed. */
 function useConfirmation({ edits, deletes, resolution }: ReviewDialogProps): {
   readonly guarded: readonly string[];
-  readonly isConfirmed: boolean;
+  /** Index of the first name that is still to be typed, or -1. */
+  readonly unconfirmed: number;
   readonly fields: ReactNode;
 } {
   const guards = useGuardsDeletions(resolution);
@@ -272,5 +266,5 @@ function useConfirmation({ edits, deletes, resolution }: ReviewDialogProps): {
       onChange={(name) => setTyped(new Map(typed).set(namespace, name.trim()))}
     />
   ));
-  return { guarded, isConfirmed: guarded.every((namespace) => typed.get(namespace) === namespace), fields };
+  return { guarded, unconfirmed: guarded.findIndex((namespace) => typed.get(namespace) !== namespace), fields };
 }

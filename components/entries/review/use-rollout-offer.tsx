@@ -3,11 +3,8 @@
 import type { ReactElement } from 'react';
 import { useState } from 'react';
 import type { RolloutPlan } from '../../../lib/contract/schemas/rollouts.ts';
-import { PlanFields, type PlanInput, planInputOf, planOf } from '../../rollouts/plan-fields.tsx';
-import { PlanSummary } from '../../rollouts/plan-summary.tsx';
-import { RolloutCoverage } from '../../rollouts/rollout-coverage.tsx';
+import { PlanChoice, type PlanInput, planOf } from '../../rollouts/plan-fields.tsx';
 import type { RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
-import { Button } from '../../ui/button.tsx';
 
 export interface RolloutOffer {
   readonly audience: ReactElement | null;
@@ -31,18 +28,7 @@ export function useRolloutOffer(rollouts: RolloutPreviews, isOneBatch: boolean, 
   return {
     audience: (
       <section aria-label="Rollout" className="flex flex-col gap-1.5 rounded-md border bg-ground px-3 py-2">
-        <RolloutCoverage preview={preview} />
-        {required ? <p className="text-xs text-ink-soft">A policy requires a rollout for this namespace.</p> : null}
-        {isEdited ? (
-          <PlanFields preview={preview} input={input} readOnly={locked} onChange={setInput} />
-        ) : (
-          <PlanSummary plan={preview.plan} preview={preview} />
-        )}
-        {required || locked ? null : (
-          <Button size="sm" className="self-start" onClick={() => setInput(isEdited ? null : planInputOf(preview))}>
-            {isEdited ? 'Discard this plan' : 'Change the plan'}
-          </Button>
-        )}
+        <PlanChoice preview={preview} input={isEdited ? input : null} readOnly={locked} onChange={setInput} />
       </section>
     ),
     isOptional: !required && !locked && !isEdited,

@@ -3,6 +3,7 @@ import { actorKind } from '../../../lib/contract/names.ts';
 import type { ReviewInForce, ReviewRule } from '../../../lib/contract/policy.ts';
 import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import type { AccessRule } from '../../../lib/contract/schemas/people.ts';
+import { countOf } from '../../../lib/kernel/count-of.ts';
 import { type Claims, fits, grantOf, grantsOf } from '../../auth/access-rules.ts';
 import { type Grant, type Principal, mayIn } from '../../auth/principal.ts';
 import { removedUserOf } from '../../auth/rule-table.ts';
@@ -26,6 +27,8 @@ export interface ApprovalStatus {
   readonly counted: readonly string[];
   /** What keeps the request from being approved, as clauses of a sentence. */
   readonly missing: readonly string[];
+  /** The same as short sentences, without the policies. */
+  readonly needs: readonly string[];
 }
 
 /** @param approvers names of access rules; by default editors and administrators approve */
@@ -162,6 +165,7 @@ export class Approvals {
     const [{ namespace }, reviews] = [head, this.reviewsOf(head)];
     const counted = new Set<string>();
     const missing = reviews.filter(({ verdict }) => verdict === 'request-changes').map(({ name }) => `${name} has requested changes`);
+    const needs = new Set(missing.map((clause) => `${clause}.`));
     const requirements = review.map(({ from, value: rule }) => {
       const given = reviews.filter(({ id, verdict }) => verdict === 'approve' && isApprover(this.user(id), rule.approvers, namespace));
       for (const { id } of given) counted.add(id);
@@ -172,9 +176,11 @@ export class Approvals {
         const who = rule.approvers?.join(' or ') ?? 'editors or administrators';
         const why = isRaised ? ' (one extra, because an API key or workload wrote the request)' : '';
         missing.push(`${policyName(from)} requires ${lacking} more ${lacking === 1 ? 'approval' : 'approvals'} from ${who}${why}`);
+        const count = countOf(lacking, given.length === 0 ? 'approval' : 'more approval');
+        needs.add(`Needs ${count}${rule.approvers === undefined ? '' : ` from ${who}`}${why}.`);
       }
       return { path: from, required, given: given.length, approvers: rule.approvers ?? null };
     });
-    return { requirements, counted: [...counted], missing };
+    return { requirements, counted: [...counted], missing, needs: [...needs] };
   }
 }

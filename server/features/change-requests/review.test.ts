@@ -14,7 +14,7 @@ test('a request is proposed, discussed, approved and published, and waits for wh
   const n = await reviewed(BY_LEADS);
   const inboxes = async (): Promise<unknown> => Promise.all(['ann', 'bob', 'lea'].map(async (who) => n.listed(who, '?waitingFor=me')));
   await n.propose('ann');
-  expect((await n.show()).status).toBe(`Not approved yet: the policy of ${n.name} requires 1 more approval from leads.`);
+  expect((await n.show()).status).toBe('Needs 1 approval from leads.');
   expect(await inboxes()).toEqual([[], [], [1]]);
   await n.act('lea', '1/comments', { key: 'a', text: 'Why?' });
   expect([await n.approve('bob'), await n.approve('lea'), await n.act('lea', '1/publish')]).toEqual(['forbidden', 'open', 'forbidden']);

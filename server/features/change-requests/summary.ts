@@ -22,11 +22,11 @@ function isFlagged({ published }: RequestRow): boolean {
   return published !== null && published.emergency !== null && published.acknowledgedBy === null;
 }
 
-function statusOf(row: RequestRow, { missing, requirements }: ApprovalStatus, awaited: readonly Dependency[]): string {
+function statusOf(row: RequestRow, { missing, needs, requirements }: ApprovalStatus, awaited: readonly Dependency[]): string {
   if (row.superseded === true) return 'Superseded by a later run of apply, without being published.';
   if (row.state === 'closed') return 'Closed without being published.';
   if (row.state === 'published') return isFlagged(row) ? 'Published in an emergency: an approver has to acknowledge it.' : 'Published.';
-  if (row.rollout?.state === 'running') return `Rolling out: stage ${row.rollout.stage} of at most ${row.rollout.plan.stages.length}.`;
+  if (row.rollout?.state === 'running') return 'Rolling out.';
   if (row.rollout?.state === 'paused') return 'The rollout is paused.';
   if (row.outOfDate.length > 0) return `Out of date: ${outOfDateText(row.outOfDate)}.`;
   if (row.state === 'draft') return 'Draft: only you can see it until you open it for review.';
@@ -34,7 +34,7 @@ function statusOf(row: RequestRow, { missing, requirements }: ApprovalStatus, aw
     return 'The last rollout was rolled back, and nothing was published.';
   const first = row.waitsFor === undefined ? awaitedText(awaited) : `#${row.waitsFor}`;
   const order = first === '' ? '' : ` It can be published only after ${first}.`;
-  if (missing.length > 0) return `Not approved yet: ${missing.join('; ')}.${order}`;
+  if (missing.length > 0) return needs.join(' ') + order;
   if (order === '') return 'Ready to publish.';
   return requirements.length === 0 ? order.trimStart() : `Approved.${order}`;
 }
@@ -98,7 +98,8 @@ export function summaryOf(
   awaited: readonly Dependency[],
 ): RequestSummary {
   const { namespace, number, iteration, state, title, changeCount, commentCount, published, reverts } = row;
-  const standing = state === 'open' || state === 'draft' ? approvals.standingOf(row) : { requirements: [], counted: [], missing: [] };
+  const standing =
+    state === 'open' || state === 'draft' ? approvals.standingOf(row) : { requirements: [], counted: [], missing: [], needs: [] };
   const allowed = allowedOf(services, approvals, principal, row);
   return {
     namespace,

@@ -8,7 +8,7 @@ test('a request is edited key by key, and in an editor', async () => {
   await p.job({ 'prod.env': 'a=1\nb=1\nc=0' });
   await p.ok('bob', 'requests approve shop/prod 1');
   expect(await p.ok('ci', 'requests edit shop/prod 1 d 5 --type number --title Better')).toContain(
-    'iteration 2 saved, 1 review voided, automatic publication turned off. Not approved yet',
+    'iteration 2 saved, 1 review voided, automatic publication turned off. Needs 2 approvals.',
   );
   await p.ok('ci', 'requests edit shop/prod 1 a', { env: { EDITOR: 'echo 7 >>' } });
   await p.ok('ci', 'requests edit shop/prod 1 b --drop');

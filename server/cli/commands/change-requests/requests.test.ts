@@ -57,7 +57,7 @@ test('two users review, publish and revert a request', async () => {
   const n = await reviewed({});
   await ok(n, 'ada', 'policy set NS review.approvals=1 review.approvers=editors');
   await ok(n, 'ann', 'put NS password hunter2 --when-approved -m Rotate');
-  expect(await ok(n, 'bob', 'requests list NS --waiting')).toMatch(/1 +Rotate +ann +Not approved yet/);
+  expect(await ok(n, 'bob', 'requests list NS --waiting')).toMatch(/1 +Rotate +ann +Needs 1 approval/);
   await ok(n, 'bob', 'requests comment NS 1 Why?');
   expect(await ok(n, 'bob', 'requests show NS 1')).toMatch(/when approved[^]*\+ password \(text\)\n +\(secret[^]*bob +comment\n +Why\?/);
   expect(await ok(n, 'bob', 'requests show NS 1 -o json')).not.toContain('hunter2');

@@ -1,0 +1,170 @@
+'use client';
+
+import { type ReactElement, useRef, useState } from 'react';
+import { COMMENT_CHARS_MAX } from '../../lib/contract/change-requests.ts';
+import { isActive } from '../../lib/contract/rollouts.ts';
+import type { RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
+import { PlanChoice, type PlanInput, planInputOf, planOf } from '../rollouts/plan-fields.tsx';
+import { afterSteps } from '../shell/writes/after-steps.ts';
+import { useIdempotent } from '../shell/writes/use-idempotent.ts';
+import { fieldText, TextArea } from '../ui/field.tsx';
+import { Notice } from '../ui/notice.tsx';
+import { operationFor } from './change-edits.ts';
+import { useKeepsRolledBackValue } from './earlier-iterations.tsx';
+import { ACTION_LABELS, type RequestAction, type Situation } from './next-actions.ts';
+import { ConfirmName, RequiredField, StepDialog, type StepDialogProps } from './step-dialog.tsx';
+import { useCommentDraft } from './use-comment-draft.ts';
+import type { RequestProps } from './use-request-step.ts';
+
+const ROLLS_BACK = 'This rolls back the rollout in progress: its instances return to the published values.';
+
+interface ActionDialogProps extends RequestProps, Pick<Situation, 'preview'> {
+  readonly action: RequestAction;
+  /** Whether the name of the namespace has to be typed. */
+  readonly guarded: boolean;
+  readonly onClose: () => void;
+}
+
+/** Asks for the input or the confirmation that an action on a change request needs. */
+export function ActionDialog(props: ActionDialogProps): ReactElement | undefined {
+  const { action, request, iteration, preview } = props;
+  const comment = useCommentDraft(request);
+  const step = { ...props, title: ACTION_LABELS[action] };
+  const lead = isActive(request.rollout?.state) ? ROLLS_BACK : undefined;
+  switch (action) {
+    case 'rollOut':
+    case 'approveAndRollOut':
+      return preview && <StartRolloutDialog {...props} preview={preview} />;
+    case 'proposeAgain':
+      return <ProposeAgainDialog {...props} lead={lead} />;
+    case 'close':
+      return (
+        <StepDialog {...step} submit="Roll back and close" call={async (api) => api.close(request, { iteration })}>
+          {ROLLS_BACK}
+        </StepDialog>
+      );
+    case 'advance':
+      return (
+        <StepDialog
+          {...step}
+          lead="A policy requires the full bake time. Ending it early is recorded in the audit log."
+          call={async (api, form) =>
+            api.controlRollout(request, { id: request.rollout?.id ?? '', action, emergency: fieldText(form, 'reason') })
+          }
+        >
+          <RequiredField label="Reason" name="reason" />
+        </StepDialog>
+      );
+    case 'requestChanges':
+      return (
+        <StepDialog
+          {...step}
+          lead={lead}
+          call={async (api, form) => {
+            const receipt = await api.review(request, { iteration, verdict: 'request-changes', text: fieldText(form, 'text') });
+            comment.clear();
+            return receipt;
+          }}
+        >
+          <TextArea
+            defaultValue={comment.text}
+            name="text"
+            aria-label="What should change?"
+            placeholder="What should change?"
+            rows={4}
+            maxLength={COMMENT_CHARS_MAX}
+          />
+        </StepDialog>
+      );
+    default:
+      return <PublishDialog {...props} />;
+  }
+}
+
+function StartRolloutDialog({
+  action,
+  preview,
+  guarded,
+  ...props
+}: ActionDialogProps & { readonly preview: RolloutPreview }): ReactElement {
+  const { request, iteration } = props;
+  const approves = action === 'approveAndRollOut';
+  const comment = useCommentDraft(request);
+  const [input, setInput] = useState<PlanInput | null>(null);
+  const call: StepDialogProps['call'] = async (api, form) => {
+    const rollout = planOf(input ?? planInputOf(preview));
+    if (rollout === null) throw new Error('Nothing has started. Correct the plan first.');
+    const confirm = guarded ? fieldText(form, 'name') : undefined;
+    // The plan comes first. Otherwise the approval would stand although the plan was refused.
+    const receipt = await api.publish(request, { iteration, whenApproved: true, rollout }, { confirm });
+    if (!approves) return receipt;
+    const approval = api.review(request, { iteration, verdict: 'approve', text: comment.text });
+    const reviewed = await afterSteps('The plan is saved. Your approval:', approval);
+    comment.clear();
+    return reviewed;
+  };
+  const lead = request.approved ? undefined : 'The rollout starts once the request has all its approvals.';
+  return (
+    <StepDialog {...props} title={ACTION_LABELS[action]} lead={lead} call={call}>
+      {approves && comment.text !== '' ? <p className="text-sm break-words">With your comment: “{comment.text}”</p> : null}
+      <PlanChoice preview={preview} input={input} onChange={setInput} />
+      {guarded ? <ConfirmName request={request} /> : null}
+    </StepDialog>
+  );
+}
+
+function ProposeAgainDialog(props: ActionDialogProps & Pick<StepDialogProps, 'lead'>): ReactElement {
+  const { request, iteration } = props;
+  const { namespace, number, title, changes, rollout, reverts } = request;
+  const origin = `Replaces #${number}${rollout === undefined ? '' : ', whose rollout was rolled back'}.${reverts === null ? '' : ` Reverts #${reverts}.`}`;
+  const isClosed = useRef(false);
+  const idempotent = useIdempotent();
+  const call: StepDialogProps['call'] = async (api) => {
+    // Closing fails if the request was edited meanwhile. It can be reopened if the second step fails.
+    if (!isClosed.current && request.state !== 'closed') await api.close(request, { iteration });
+    isClosed.current = true;
+    const description = `${origin}\n\n${request.description}`.trim().slice(0, COMMENT_CHARS_MAX);
+    const copy = { title, description, operations: changes.map(operationFor) };
+    return afterSteps(
+      `#${number} is closed. Its copy:`,
+      idempotent(copy, async (options) => api.create(namespace, copy, options)),
+    );
+  };
+  return (
+    <StepDialog {...props} title={ACTION_LABELS.proposeAgain} submit="Close and propose a copy" call={call}>
+      <p className="text-sm">
+        You are the only writer of the copy, so the other writers can approve it. Its description begins with: {origin}
+      </p>
+    </StepDialog>
+  );
+}
+
+/** Confirms a risky publication: an emergency, one after a rollback, or deletions in a protected namespace. */
+function PublishDialog({ action: how, guarded, ...props }: ActionDialogProps): ReactElement {
+  const { request, iteration } = props;
+  const wasRolledBack = useKeepsRolledBackValue(request);
+  const urgent = how === 'publishEmergency';
+  const call: StepDialogProps['call'] = async (api, form) =>
+    api.publish(
+      request,
+      { iteration, whenApproved: how === 'whenApproved', emergency: urgent ? fieldText(form, 'reason') : undefined },
+      { confirm: guarded ? fieldText(form, 'name') : undefined },
+    );
+  return (
+    <StepDialog
+      {...props}
+      title={ACTION_LABELS[how]}
+      lead={urgent ? 'Publishes without approvals. The request stays flagged until an approver acknowledges it.' : undefined}
+      call={call}
+    >
+      {wasRolledBack ? (
+        <Notice
+          look="warn"
+          title="A value in this request was rolled back. Publishing sends it to every client at once, with no automatic rollback."
+        />
+      ) : null}
+      {urgent ? <RequiredField label="Reason" name="reason" /> : null}
+      {guarded ? <ConfirmName request={request} /> : null}
+    </StepDialog>
+  );
+}
