@@ -4,7 +4,7 @@ import { isWithin } from '../../lib/contract/names.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { SettingsPage } from '../pages/settings-page.ts';
 import { expectUsableEverywhere } from '../support/appearance.ts';
-import { expect, expectAccessible, test } from '../support/fixtures.ts';
+import { expect, expectAccessible, REFUSED_DRY_RUN, test } from '../support/fixtures.ts';
 
 test.beforeEach(async ({ api, namespace }) => {
   await api.fill(`${namespace}/prod`, { 'db/password': 'hunter2', 'payments/api-key': 'hunter3', pool: 5 });
@@ -118,8 +118,7 @@ test('Connect offers the reveal permission where keys are restricted', async ({ 
 });
 
 test.describe('under review', () => {
-  // The review's dry run gets `review-required`, if its delay ends before the proposal.
-  test.use({ tolerated: /status of 403/ });
+  test.use({ tolerated: REFUSED_DRY_RUN });
 
   test('a change of a key that has a policy of its own path is proposed', async ({ as, api, namespace }) => {
     const prod = `${namespace}/prod`;

@@ -12,14 +12,13 @@ import { RequestPage } from '../pages/request-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { SettingsPage } from '../pages/settings-page.ts';
 import type { Api } from '../support/api.ts';
-import { expect, expectAccessible } from '../support/fixtures.ts';
+import { expect, expectAccessible, REFUSED_DRY_RUN } from '../support/fixtures.ts';
 import { acceptInvitation } from '../support/invitation.ts';
 import { testOnProcesses } from '../support/processes.ts';
 
 const test = testOnProcesses({ nodes: 3 });
 
-// The dry run of a change that needs approval is refused.
-test.use({ tolerated: /status of 403/ });
+test.use({ tolerated: REFUSED_DRY_RUN });
 
 const SOURCE = 'shared/prod';
 const SERVICES = ['cart', 'search', 'web'];
