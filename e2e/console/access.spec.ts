@@ -1,6 +1,7 @@
 import { createClient } from '../../lib/client/create-client.ts';
 import type { PutAccessRuleRequest } from '../../lib/contract/schemas/people.ts';
 import { paths } from '../../components/shell/paths.ts';
+import { expectDialogFits } from '../support/dialog-fit.ts';
 import { expect, test } from '../support/fixtures.ts';
 import { expectNothingMoved } from '../support/appearance.ts';
 import { uniqueName } from '../support/names.ts';
@@ -31,6 +32,7 @@ test('creates a key whose secret is shown once and works, and revokes it by name
   await expect(dialog).toContainText('It will never be shown again');
   const secret = await dialog.getByRole('textbox', { name: 'Secret' }).inputValue();
   expect(secret).toMatch(/^confman_/);
+  await expectDialogFits(page);
   // It goes away only knowingly.
   await page.keyboard.press('Escape');
   await expect(dialog.getByRole('textbox', { name: 'Secret' })).toBeVisible();
@@ -115,6 +117,7 @@ test('says how a change of a rule widens access before it is saved, and afterwar
   const dialog = page.getByRole('dialog', { name: `Access rule ${name}` });
   await dialog.getByLabel('Only in these namespaces').fill('');
   await expect(dialog.getByRole('status')).toContainText('applies to all namespaces instead of only shop');
+  await expectDialogFits(page);
   await dialog.getByLabel('Only in these namespaces').fill('shop/dev');
   await expect(dialog.getByRole('status')).toHaveCount(0);
   await dialog.getByLabel('Role').selectOption('editor');

@@ -1,6 +1,6 @@
 import { paths } from '../../components/shell/paths.ts';
 import { ConfigPages } from '../pages/config-pages.ts';
-import { expect, test } from '../support/fixtures.ts';
+import { expect, expectAccessible, test } from '../support/fixtures.ts';
 
 test('a promotion shows what differs, skips detected secrets, and can be undone', async ({ as, api, namespace }) => {
   const [staging, prod] = [`${namespace}/staging`, `${namespace}/prod`];
@@ -20,6 +20,7 @@ test('a promotion shows what differs, skips detected secrets, and can be undone'
   await page.getByRole('button', { name: 'gone: Missing in prod' }).click();
   await expect(dialog).toContainText('Deleted by admin');
   await expect(dialog.getByRole('insertion').first()).toHaveText('x');
+  await expectAccessible(page, 'dialog');
   await page.keyboard.press('Escape');
 
   await page.getByRole('checkbox', { name: 'Select all differences shown' }).click();
