@@ -69,6 +69,7 @@ async function longestTask(page: Page): Promise<number> {
     observer.observe({ entryTypes: ['longtask'] });
     const scroller = document.querySelector('table')?.parentElement;
     if (scroller === null || scroller === undefined) throw new Error('there is no table');
+    scroller.scrollTop = 0;
     for (let step = 0; step < steps; step += 1) {
       scroller.scrollTop += scroller.scrollHeight / steps;
       await new Promise((resolve) => requestAnimationFrame(resolve));
@@ -83,11 +84,12 @@ async function longestTask(page: Page): Promise<number> {
 /** Measures the longest task while scrolling through the whole table, and the time that a filter takes. */
 async function largeTable(page: Page, url: string): Promise<readonly Finding[]> {
   await page.goto(`${url}${paths.namespace(NAMESPACE)}`);
-  // A filter makes the page load all keys. The measurements begin after that.
+  // A filter makes the page load all keys. The table is scrolled while they arrive, and again when it is complete.
   await page.getByRole('searchbox', { name: 'Filter keys' }).fill('setting');
-  await page.getByText(`${ENTRIES.toLocaleString('en')} entries`, { exact: true }).waitFor({ timeout: 120_000 });
-  await page.getByText(/more are coming/).waitFor({ state: 'detached', timeout: 120_000 });
-  const scrolled = await longestTask(page);
+  await page.getByText(/loaded so far/).waitFor();
+  const whileLoading = await longestTask(page);
+  await page.locator(`table[aria-rowcount="${ENTRIES + 1}"]`).waitFor({ timeout: 120_000 });
+  const scrolled = Math.max(whileLoading, await longestTask(page));
   const filtered = await page.evaluate(async () => {
     const field = document.querySelector<HTMLInputElement>('main input[type=search]');
     if (field === null) throw new Error('there is no filter');

@@ -34,6 +34,8 @@ interface Range {
 function rangeInSight(element: HTMLElement, rowPx: number, before: Range | null): Range {
   const from = Math.floor(element.scrollTop / rowPx);
   const shown = Math.ceil(element.clientHeight / rowPx);
+  // Dragging the scrollbar replaces all rows in every frame, so rows out of sight would be wasted.
+  if (before !== null && (from >= before.end || from + shown <= before.first)) return { first: Math.max(0, from), end: from + shown + 1 };
   const first = Math.max(0, Math.floor((from - MARGIN_ROWS) / MARGIN_ROWS) * MARGIN_ROWS);
   const end = Math.ceil((from + shown + MARGIN_ROWS) / MARGIN_ROWS) * MARGIN_ROWS;
   return before?.first === first && before.end === end ? before : { first, end };

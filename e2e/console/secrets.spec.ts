@@ -91,3 +91,11 @@ test('restores a deleted key from the list, with the value that it had', async (
   await expect(page.getByRole('heading', { name: 'No deleted keys' })).toBeVisible();
   expect(await api.entry(namespace, 'db/pool')).toMatchObject({ value: '20', type: 'number', message: 'Restored from revision 1' });
 });
+
+test('a value that contains a secret stays masked when the filter hides that secret', async ({ as, api, namespace }) => {
+  await api.fill(namespace, { password: 'Hunter-2024', greeting: 'say Hunter-2024' });
+  const page = await as('viewer', { at: paths.namespace(namespace) });
+  await page.getByRole('searchbox', { name: 'Filter keys' }).fill('greeting');
+  await expect(page.getByRole('row')).toHaveCount(2);
+  await expect(page.getByRole('button', { name: 'Show the value of greeting' })).toBeVisible();
+});

@@ -112,7 +112,7 @@ export function keysExpandingSecrets(
 }
 
 /** Returns a value if it is a secret itself, as opposed to a text with one inside, or a setting about one. */
-function secretsOf(policy: Masks, { key, value, secret }: Maskable): readonly string[] {
+export function secretsOf(policy: Masks, { key, value, secret }: Maskable): readonly string[] {
   return typeof value === 'string' && (secret ?? isMarked(policy, key) ?? (!ABOUT_NAME.test(key) && hasSecretName(key, value)))
     ? [value]
     : [];

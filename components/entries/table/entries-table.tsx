@@ -17,7 +17,6 @@ import type { SortColumn, Sorting } from './sort-entries.ts';
 import { nextSorting, sortEntries } from './sort-entries.ts';
 import type { OptionalColumn } from './table-view.ts';
 import { TypeTag } from '../type-tag.tsx';
-import { SecretsAmong } from '../../policies/secret-masking.tsx';
 import { COLUMN_LABELS } from './table-view.ts';
 import type { CellEditing, CellValue } from './value-cell.tsx';
 import { PendingChange, useProposals } from './proposals.tsx';
@@ -117,46 +116,44 @@ export function EntriesTable({
   }, [endInSight, onEndInSight]);
 
   return (
-    <SecretsAmong entries={entries}>
-      <VirtualTable
-        label={`Entries of ${namespace}`}
-        count={rows.length}
-        windowed={windowed}
-        scroller={scroller}
-        onKeyDown={onKeyDown}
-        head={
-          <>
-            {selection === undefined ? null : <ChooseAll rows={rows} selection={selection} />}
-            {columns.map((column) => (
-              <HeaderCell key={column} column={column} sorting={sorting} onSort={() => onSort(nextSorting(sorting, column))} />
-            ))}
-            <th scope="col" className="sticky top-0 z-10 w-10 border-b bg-sunken">
-              <span className="sr-only">Actions</span>
-            </th>
-          </>
-        }
-        renderRow={(index) => {
-          const entry = rows[index];
-          return (
-            entry && (
-              <EntryLine
-                requests={proposals(entry, !('inherited' in entry))}
-                key={entry.key}
-                entry={entry}
-                index={index}
-                chosen={selection?.chosen.has(entry.key) ?? null}
-                onChoose={choose}
-                tabbable={index === tabbable}
-                onFocus={onFocus}
-                columns={columns}
-                editing={editing}
-                renderActions={renderActions}
-              />
-            )
-          );
-        }}
-      />
-    </SecretsAmong>
+    <VirtualTable
+      label={`Entries of ${namespace}`}
+      count={rows.length}
+      windowed={windowed}
+      scroller={scroller}
+      onKeyDown={onKeyDown}
+      head={
+        <>
+          {selection === undefined ? null : <ChooseAll rows={rows} selection={selection} />}
+          {columns.map((column) => (
+            <HeaderCell key={column} column={column} sorting={sorting} onSort={() => onSort(nextSorting(sorting, column))} />
+          ))}
+          <th scope="col" className="sticky top-0 z-10 w-10 border-b bg-sunken">
+            <span className="sr-only">Actions</span>
+          </th>
+        </>
+      }
+      renderRow={(index) => {
+        const entry = rows[index];
+        return (
+          entry && (
+            <EntryLine
+              requests={proposals(entry, !('inherited' in entry))}
+              key={entry.key}
+              entry={entry}
+              index={index}
+              chosen={selection?.chosen.has(entry.key) ?? null}
+              onChoose={choose}
+              tabbable={index === tabbable}
+              onFocus={onFocus}
+              columns={columns}
+              editing={editing}
+              renderActions={renderActions}
+            />
+          )
+        );
+      }}
+    />
   );
 }
 

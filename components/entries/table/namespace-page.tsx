@@ -40,10 +40,13 @@ import { type Inherited, InheritedNotices, InheritedProvider, useInheritedIn } f
 import { usePolicies } from '../../policies/environment.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
 import { lazyPart } from '../../ui/lazy-part.ts';
+import { SecretsAmong } from '../../policies/secret-masking.tsx';
 
 const LinksBar = lazyPart(async () => (await import('../../inheritance/reach.tsx')).LinksBar);
 const NoEntries = lazyPart(async () => (await import('./no-entries.tsx')).NoEntries);
 const MissingNamespace = lazyPart(async () => (await import('./no-entries.tsx')).MissingNamespace);
+
+const NONE: readonly ListedEntry[] = [];
 
 export interface NamespacePageProps {
   readonly namespace: string;
@@ -60,7 +63,8 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
   const { view, change } = useTableView();
   const deferredFilter = useDeferredValue(view.filter.trim().toLowerCase());
 
-  const loaded = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
+  // `concat` copies whole pages, which is many times faster than `flatMap`.
+  const loaded = useMemo(() => NONE.concat(...(list.data?.pages.map(({ data }) => data.items) ?? [])), [list.data]);
   const inherited = useInheritedIn([namespace]);
   const offered = list.data !== undefined && !list.hasNextPage ? inherited.entries : null;
   const all = useMemo(() => withInherited(namespace, loaded, offered), [namespace, loaded, offered]);
@@ -76,7 +80,10 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
   const filterInput = useShortcuts(namespace, writes);
 
   const { selection, clear } = useSelection();
-  const chosen = useMemo(() => loaded.filter(({ key }) => selection.chosen.has(key)), [loaded, selection.chosen]);
+  const chosen = useMemo(
+    () => (selection.chosen.size === 0 ? NONE : loaded.filter(({ key }) => selection.chosen.has(key))),
+    [loaded, selection.chosen],
+  );
   const first = chosen[0];
   const [setWork, dialog] = useActionDialog(namespace, clear);
   const { editing, controls } = useCellEditing([namespace]);
@@ -128,20 +135,22 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
       )}
       <InheritedNotices table={state} />
       {list.data !== undefined ? (
-        <Entries
-          namespace={namespace}
-          entries={entries}
-          filter={deferredFilter}
-          view={view}
-          onView={change}
-          editing={writes ? editing : undefined}
-          renderActions={renderActions}
-          writes={writes}
-          selection={writes ? selection : undefined}
-          onImport={() => setWork({ kind: 'import' })}
-          onMore={more}
-          onClear={() => change({ filter: '' })}
-        />
+        <SecretsAmong entries={all}>
+          <Entries
+            namespace={namespace}
+            entries={entries}
+            filter={deferredFilter}
+            view={view}
+            onView={change}
+            editing={writes ? editing : undefined}
+            renderActions={renderActions}
+            writes={writes}
+            selection={writes ? selection : undefined}
+            onImport={() => setWork({ kind: 'import' })}
+            onMore={more}
+            onClear={() => change({ filter: '' })}
+          />
+        </SecretsAmong>
       ) : missing ? (
         <Suspense>
           <MissingNamespace namespace={namespace} />
