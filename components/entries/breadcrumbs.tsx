@@ -1,7 +1,7 @@
 import { ChevronLeft } from 'lucide-react';
 import { Link } from '../ui/link.tsx';
 import type { ReactElement, ReactNode } from 'react';
-import { EnvironmentBadge, EnvironmentLine } from '../policies/environment.tsx';
+import { EnvironmentBadge } from '../policies/environment.tsx';
 import { paths } from '../shell/paths.ts';
 
 export interface CrumbsProps {
@@ -11,27 +11,24 @@ export interface CrumbsProps {
   readonly children: ReactNode;
 }
 
-/** Link back to the namespace, in its colour, with the subject of the page. */
+/** Link back to the namespace, with its label and the subject of the page. */
 export function Breadcrumbs({ namespace, actions, children }: CrumbsProps): ReactElement {
   return (
-    <>
-      <EnvironmentLine namespace={namespace} />
-      <div className="flex items-start gap-3 border-b px-4 py-3">
-        <div className="min-w-0 flex-1">
-          <div className="flex items-center gap-2">
-            <Link
-              href={paths.namespace(namespace)}
-              className="-ml-1 inline-flex min-w-0 items-center gap-0.5 rounded-sm pr-1 text-xs text-ink-soft hover:text-ink"
-            >
-              <ChevronLeft className="size-3.5 shrink-0" aria-hidden />
-              <span className="truncate">{namespace}</span>
-            </Link>
-            <EnvironmentBadge namespace={namespace} />
-          </div>
-          {children}
+    <div className="flex items-start gap-3 border-b px-4 py-3">
+      <div className="min-w-0 flex-1">
+        <div className="flex items-center gap-2">
+          <Link
+            href={paths.namespace(namespace)}
+            className="-ml-1 inline-flex min-w-0 items-center gap-0.5 rounded-sm pr-1 text-xs text-ink-soft hover:text-ink"
+          >
+            <ChevronLeft className="size-3.5 shrink-0" aria-hidden />
+            <span className="truncate">{namespace}</span>
+          </Link>
+          <EnvironmentBadge namespace={namespace} />
         </div>
-        {actions}
+        {children}
       </div>
-    </>
+      {actions}
+    </div>
   );
 }

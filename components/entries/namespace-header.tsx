@@ -7,7 +7,7 @@ import type { ReactElement } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useMay } from '../shell/permissions.ts';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
-import { EnvironmentBadge, EnvironmentLine } from '../policies/environment.tsx';
+import { EnvironmentBadge } from '../policies/environment.tsx';
 import { NamespaceMenu } from './namespace-menu.tsx';
 import { leafOf, partnersOf, serviceOf } from '../../lib/changes/stages.ts';
 import { paths } from '../shell/paths.ts';
@@ -42,7 +42,6 @@ export function NamespaceHeader({ namespace, current }: { readonly namespace: st
   const tabs = (Object.keys(TABS) as Tab[]).filter((tab) => writes || tab !== 'text');
   return (
     <>
-      <EnvironmentLine namespace={namespace} />
       <div className="shrink-0 border-b px-4 pt-3">
         <div className="flex items-start gap-2">
           <div className="flex min-h-8 min-w-0 flex-1 flex-wrap items-center gap-x-3">

@@ -103,12 +103,6 @@ export function EnvironmentBadge({
   );
 }
 
-/** Line in the colour of a namespace at the top of its pages; nothing if it has no colour. */
-export function EnvironmentLine({ namespace }: { readonly namespace: string }): ReactElement | null {
-  const { colour } = useEnvironment(namespace);
-  return colour === null ? null : <div aria-hidden data-colour={colour.value} className="h-1 shrink-0 bg-(--env)" />;
-}
-
 /** Head of a dialog that changes something. It names the namespace, with its label. */
 export function ChangesIn({ namespace }: { readonly namespace: string }): ReactElement {
   return (
@@ -116,16 +110,5 @@ export function ChangesIn({ namespace }: { readonly namespace: string }): ReactE
       <span className="min-w-0 font-mono break-all">{namespace}</span>
       <EnvironmentBadge namespace={namespace} className="ml-auto" />
     </div>
-  );
-}
-
-/** Dot in the colour of a namespace, with the label as text for people who cannot see colours. */
-export function EnvironmentDot({ namespace }: { readonly namespace: string }): ReactElement | null {
-  const { label, colour } = useEnvironment(namespace);
-  if (colour === null) return null;
-  return (
-    <span data-colour={colour.value} title={label?.value} className="size-2 shrink-0 rounded-full bg-(--env)">
-      {label === null ? null : <span className="sr-only">{label.value}: </span>}
-    </span>
   );
 }

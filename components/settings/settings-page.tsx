@@ -5,7 +5,7 @@ import type { ReactElement } from 'react';
 import { useEffect, useEffectEvent } from 'react';
 import { useAddress } from '../shell/navigation/use-address.ts';
 import { environmentsOf } from '../../lib/changes/stages.ts';
-import { EnvironmentBadge, EnvironmentLine } from '../policies/environment.tsx';
+import { EnvironmentBadge } from '../policies/environment.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
 import { useMay } from '../shell/permissions.ts';
@@ -62,7 +62,6 @@ export function SettingsPage({ path }: { readonly path: string }): ReactElement 
   const inherited = inheritedRules(path, drafts.storedOf);
   return (
     <>
-      <EnvironmentLine namespace={path} />
       <div className="flex shrink-0 flex-wrap items-center gap-2 border-b px-4 py-3">
         <h1 className="min-w-0 text-lg leading-8 font-semibold break-words">
           <span className="font-normal text-ink-soft">Settings of</span>{' '}

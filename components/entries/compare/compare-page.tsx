@@ -6,7 +6,7 @@ import { useAddress } from '../../shell/navigation/use-address.ts';
 import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
 import { placesOf } from './sides.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
-import { EnvironmentLine } from '../../policies/environment.tsx';
+import { EnvironmentBadge } from '../../policies/environment.tsx';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { NativeSelect } from '../../ui/field.tsx';
@@ -25,7 +25,6 @@ export function ComparePage(): ReactElement {
   };
   return (
     <>
-      {to === null ? null : <EnvironmentLine namespace={to} />}
       <div className="flex flex-col gap-3 border-b px-4 py-3">
         <div>
           <h1 className="text-lg font-semibold">Compare</h1>
@@ -52,7 +51,7 @@ interface ChoicesProps {
 function Choices({ from, to, onChange }: ChoicesProps): ReactElement {
   const names = useNamespaceNames();
   const choice = (side: 'from' | 'to', value: string | null): ReactElement => (
-    <label className={cx('flex min-w-0 flex-1 items-center gap-2 text-sm sm:max-w-xs', side === 'from' && 'basis-full sm:basis-0')}>
+    <label className={cx('flex min-w-0 flex-1 items-center gap-2 text-sm sm:max-w-sm', side === 'from' && 'basis-full sm:basis-0')}>
       <span className="w-10 shrink-0 text-ink-soft sm:w-auto">{side === 'from' ? 'From' : 'To'}</span>
       <NativeSelect value={value ?? ''} onChange={(event) => onChange({ [side]: event.target.value, key: null })} className="font-mono">
         <option value="" disabled>
@@ -64,6 +63,7 @@ function Choices({ from, to, onChange }: ChoicesProps): ReactElement {
           </option>
         ))}
       </NativeSelect>
+      {side === 'to' && value !== null ? <EnvironmentBadge namespace={value} className="max-sm:hidden" /> : null}
     </label>
   );
   return (

@@ -1,6 +1,5 @@
 import type { ComponentType, ReactElement } from 'react';
 import type { Namespace } from '../../../lib/contract/model.ts';
-import { EnvironmentDot } from '../../policies/environment.tsx';
 import { environmentsOf, leafOf, serviceOf } from '../../../lib/changes/stages.ts';
 import { paths } from '../../shell/paths.ts';
 import { buttonStyle } from '../../ui/button.tsx';
@@ -48,7 +47,6 @@ export function ServiceCards({ namespaces, Activity }: ServiceCardsProps): React
                     href={paths.namespace(namespace)}
                     className={cx(buttonStyle({ size: 'sm' }), 'relative max-w-full')}
                   >
-                    <EnvironmentDot namespace={namespace} />
                     <span className="truncate">{leafOf(namespace)}</span>
                   </Link>
                 ))}

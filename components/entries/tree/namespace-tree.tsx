@@ -1,12 +1,10 @@
 'use client';
 
 import { ChevronRight, Folder } from 'lucide-react';
-import { formatNumber } from '../../ui/format.ts';
 import { Link } from '../../ui/link.tsx';
 import type { KeyboardEvent, ReactElement, ReactNode } from 'react';
 import { useDeferredValue, useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
 import type { Namespace } from '../../../lib/contract/model.ts';
-import { EnvironmentDot } from '../../policies/environment.tsx';
 import { paths } from '../../shell/paths.ts';
 import { cx } from '../../ui/cx.ts';
 import { TextInput } from '../../ui/field.tsx';
@@ -126,7 +124,7 @@ interface TreeLineProps {
 }
 
 function TreeLine({ row, index, selected, onToggle, onOpen }: TreeLineProps): ReactElement {
-  const lineStyle = 'flex h-full min-w-0 flex-1 items-center gap-2 rounded-sm px-1 text-sm';
+  const isFolder = row.namespace === null;
   return (
     <li
       data-row={index}
@@ -150,35 +148,21 @@ function TreeLine({ row, index, selected, onToggle, onOpen }: TreeLineProps): Re
       ) : (
         <span className="w-6 shrink-0" />
       )}
-      {row.namespace === null ? (
-        <Link
-          data-main
-          href={paths.service(row.path)}
-          aria-current={selected ? 'page' : undefined}
-          onClick={onOpen}
-          className={cx(lineStyle, 'font-medium', selected && 'text-accent')}
-        >
-          <Folder className="size-3.5 shrink-0 text-ink-faint" aria-hidden />
-          <span className="truncate">{row.label}</span>
-        </Link>
-      ) : (
-        <Link
-          data-main
-          href={paths.namespace(row.path)}
-          title={row.path}
-          aria-current={selected ? 'page' : undefined}
-          onClick={onOpen}
-          className={cx(lineStyle, selected && 'font-medium text-accent')}
-        >
-          <span className="flex w-3.5 shrink-0 justify-center">
-            <EnvironmentDot namespace={row.path} />
-          </span>
-          <span className="truncate">{row.label}</span>
-          <span className={cx('tnum ml-auto pr-1 text-xs font-normal', selected ? 'text-accent' : 'text-ink-faint')}>
-            {formatNumber(row.namespace.entries)}
-          </span>
-        </Link>
-      )}
+      <Link
+        data-main
+        href={isFolder ? paths.service(row.path) : paths.namespace(row.path)}
+        title={isFolder ? undefined : row.path}
+        aria-current={selected ? 'page' : undefined}
+        onClick={onOpen}
+        className={cx(
+          'flex h-full min-w-0 flex-1 items-center gap-2 rounded-sm px-1 text-sm',
+          (isFolder || selected) && 'font-medium',
+          selected && 'text-accent',
+        )}
+      >
+        <Folder className={cx('size-3.5 shrink-0 text-ink-faint', !isFolder && 'invisible')} aria-hidden />
+        <span className="truncate">{row.label}</span>
+      </Link>
     </li>
   );
 }
