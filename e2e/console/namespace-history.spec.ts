@@ -25,7 +25,7 @@ test('shows what a namespace was, and goes back to it in one change', async ({ a
   await pages.open(namespace);
   await page.getByRole('navigation', { name: 'Namespace', exact: true }).getByRole('link', { name: 'History' }).click();
   const changes = page.getByRole('region', { name: 'Changes' });
-  await expect(changes.getByRole('link')).toHaveText(['3 entries changed together', '3 entries changed together']);
+  await expect(changes.getByRole('link')).toHaveText([/^3 keys changed/, /^First settings/]);
   await changes.getByRole('link').last().click();
   await page.getByRole('button', { name: 'Restore to this point' }).click();
   const table = page.getByRole('table', { name: 'Comparison' });

@@ -14,7 +14,7 @@ export class HistoryPage {
   }
 
   revision(number: number): Locator {
-    return this.timeline.getByRole('link', { name: `Revision ${number}`, exact: true });
+    return this.timeline.getByRole('link', { name: new RegExp(`Revision ${number}\\b`) });
   }
 
   get comparison(): Locator {

@@ -8,7 +8,7 @@ import { paths } from '../../shell/paths.ts';
 import { useMay } from '../../shell/permissions.ts';
 import { Link } from '../../ui/link.tsx';
 
-const LINK = 'relative z-10 underline decoration-line-strong underline-offset-2';
+const LINK = 'underline decoration-line-strong underline-offset-2';
 const REQUESTS_MAX = 200;
 
 /**

@@ -9,7 +9,6 @@ import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
 import { useMay } from '../../shell/permissions.ts';
-import { actionText } from '../../audit/describe.ts';
 import { EditList } from '../review/edit-list.tsx';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import { changesNothing, storedOf } from '../../../lib/changes/edit.ts';
@@ -25,6 +24,7 @@ import type { PastChange } from '../queries/change.ts';
 import { currentEntries, pastChangeQuery } from '../queries/change.ts';
 import type { Reader } from '../../shell/queries/reader.ts';
 import { changedSinceText, DELETED_SINCE, revertMessage } from '../review/strings.ts';
+import { changeTitle } from './changes.ts';
 
 export interface ChangeViewProps {
   readonly namespace: string;
@@ -61,10 +61,7 @@ export function ChangeView({ namespace, version, time, origin, isLatest, onResto
     <section aria-label="Change" className="scroll-thin relative flex min-h-0 flex-1 flex-col gap-3 overflow-auto bg-ground p-4">
       <div className="flex flex-wrap items-start gap-2">
         <div className="min-w-56 flex-1">
-          <h2 className="text-base font-semibold break-words">
-            {event.message ||
-              (edits.length > 1 ? `${pluralize(edits.length, 'entry', 'entries')} changed together` : actionText(event.action))}
-          </h2>
+          <h2 className="text-base font-semibold break-words">{changeTitle(event, edits.length)}</h2>
           <p className="text-sm text-ink-soft">
             {event.actor} · <Ago time={event.time} /> ·{' '}
             <Link href={paths.change(namespace, version)} className="underline decoration-line-strong underline-offset-2">

@@ -1,5 +1,7 @@
 import type { AuditEvent } from '../../../lib/contract/model.ts';
 import { isChange } from '../queries/latest-changes.ts';
+import { actionText } from '../../audit/describe.ts';
+import { formatNumber } from '../../ui/format.ts';
 
 /** A write that has changed a namespace. It consists of a single event, or of one for each changed entry. */
 export interface NamespaceChange {
@@ -21,4 +23,9 @@ export function changesOf(events: readonly AuditEvent[]): readonly NamespaceChan
     else changes.push({ version: event.version, first: event, keys });
   }
   return changes;
+}
+
+/** The message of a change or, if it has none, what it did. */
+export function changeTitle({ message, action }: AuditEvent, keyCount: number): string {
+  return message || (keyCount > 1 ? `${formatNumber(keyCount)} keys changed` : actionText(action));
 }

@@ -18,7 +18,7 @@ import { Comparison } from './revision-comparison.tsx';
 import { EarlierHistory } from './earlier-history.tsx';
 import type { Pair } from './restore-plan.ts';
 import { pairFrom, planRestore, sourceOf } from './restore-plan.ts';
-import { Timeline } from './timeline.tsx';
+import { RevisionHeading, Timeline } from './timeline.tsx';
 import { paths } from '../../shell/paths.ts';
 import { Notice } from '../../ui/notice.tsx';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
@@ -113,19 +113,19 @@ function History({ namespace, entryKey, revisions, newest, oldestKept, notices, 
     const now = pairOf(new URLSearchParams(window.location.search));
     write(paths.history(namespace, entryKey, { ...now, ...change }));
   };
+  const selected = revisions.find(({ revision }) => revision === pair.to);
   const hrefOf = (revision: number): string => paths.history(namespace, entryKey, { to: revision });
 
   return (
     <div className="scroll-thin flex min-h-0 flex-1 flex-col overflow-auto bg-ground lg:flex-row lg:overflow-hidden">
       <section
         aria-label="Revisions"
-        className="scroll-thin shrink-0 border-b bg-surface max-lg:max-h-72 max-lg:overflow-auto lg:w-88 lg:overflow-auto lg:border-r lg:border-b-0"
+        className="scroll-thin shrink-0 border-b bg-surface max-lg:max-h-36 max-lg:overflow-auto lg:w-88 lg:overflow-auto lg:border-r lg:border-b-0"
       >
         <Timeline
           revisions={revisions}
           newest={newest.revision}
           pair={pair}
-          sources={sources}
           hrefOf={hrefOf}
           onChoose={(revision) => write(hrefOf(revision))}
           onOlder={onOlder}
@@ -136,6 +136,7 @@ function History({ namespace, entryKey, revisions, newest, oldestKept, notices, 
       </section>
       <div className="scroll-thin flex min-w-0 flex-1 flex-col gap-3 px-4 py-3 sm:py-4 lg:overflow-auto">
         {notices}
+        {selected && <RevisionHeading revision={selected} source={sources.get(selected.version)} />}
         {newest.deleted ? (
           <Notice look="info" title={`This key was deleted by ${newest.author}`}>
             {writes ? 'To bring the key back, choose a revision and restore it.' : null}

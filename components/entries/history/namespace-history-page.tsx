@@ -61,7 +61,7 @@ export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPag
       <div className="flex min-h-0 flex-1 flex-col lg:flex-row">
         <section
           aria-label="Changes"
-          className="scroll-thin shrink-0 overflow-auto border-b max-lg:max-h-56 lg:w-88 lg:border-r lg:border-b-0"
+          className="scroll-thin shrink-0 overflow-auto border-b max-lg:max-h-44 lg:w-88 lg:border-r lg:border-b-0"
         >
           <label className="flex flex-wrap items-center gap-2 border-b px-4 py-2 text-sm">
             <span className="text-ink-soft">As it was on</span>
@@ -82,7 +82,6 @@ export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPag
             <ChangesList
               changes={changes}
               chosen={selected}
-              originOf={originOf}
               hrefOf={(version) => paths.change(namespace, version)}
               onChoose={(version) => write(paths.change(namespace, version))}
               onOlder={more.load}
