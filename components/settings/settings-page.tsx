@@ -5,14 +5,12 @@ import type { ReactElement } from 'react';
 import { useEffect, useEffectEvent } from 'react';
 import { useAddress } from '../shell/navigation/use-address.ts';
 import { environmentsOf } from '../../lib/changes/stages.ts';
-import { EnvironmentBadge } from '../policies/environment.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
 import { useMay } from '../shell/permissions.ts';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
 import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 import { formatNumber } from '../ui/format.ts';
-import { Link } from '../ui/link.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { Panel } from '../ui/page.tsx';
 import { InheritedRules, inheritedRules } from './inherited-rules.tsx';
@@ -21,6 +19,7 @@ import { RulesGrid } from './rules-grid.tsx';
 import { SaveBar } from './save-bar.tsx';
 import { type PolicyDrafts, usePolicyDrafts } from './use-policy-drafts.ts';
 import { usePolicySave } from './use-policy-save.ts';
+import { PathHeader } from '../entries/path-header.tsx';
 
 const ROWS_MAX = 50;
 
@@ -62,15 +61,7 @@ export function SettingsPage({ path }: { readonly path: string }): ReactElement 
   const inherited = inheritedRules(path, drafts.storedOf);
   return (
     <>
-      <div className="flex shrink-0 flex-wrap items-center gap-2 border-b px-4 py-3">
-        <h1 className="min-w-0 text-lg leading-8 font-semibold break-words">
-          <span className="font-normal text-ink-soft">Settings of</span>{' '}
-          <Link href={names.includes(path) ? paths.namespace(path) : paths.service(path)} className="hover:text-accent hover:underline">
-            {path}
-          </Link>
-        </h1>
-        <EnvironmentBadge namespace={path} />
-      </div>
+      <PathHeader path={path} current="Settings" environments={names.includes(path) ? undefined : environments} />
       <div className="scroll-thin relative min-h-0 flex-1 overflow-auto bg-ground p-4">
         <fieldset disabled={saving.isPending} className="mx-auto flex max-w-6xl min-w-0 flex-col gap-4">
           {administers && drafts.edited.length === 0 ? <OutageNotice /> : null}

@@ -14,9 +14,11 @@ test(
     await config.createNamespace(namespace, 'Made by a test');
     await expect(page.getByRole('heading', { level: 1, name: namespace })).toBeVisible();
     await expect(page.getByText('Made by a test')).toBeVisible();
-    await expect(page.getByRole('heading', { name: 'No entries yet' })).toBeVisible();
+    await expect(page.getByRole('heading', { name: 'No keys yet' })).toBeVisible();
 
-    await config.newEntry.click();
+    await config.newKey.click();
+    await config.dialog.getByRole('link', { name: 'full editor' }).click();
+    await expect(config.dialog).toBeHidden();
     await entry.key.fill('db/url');
     await entry.replaceValue('postgres://one');
     // A reload would keep the value, and the key as well.
@@ -56,7 +58,7 @@ test('browses, filters and sorts many entries', async ({ as, api, namespace }) =
   await config.table.getByRole('button', { name: 'Key', exact: true }).click();
   await config.table.getByRole('button', { name: 'Key', exact: true }).click();
   await expect(config.table.getByRole('row').nth(1)).toContainText('service-4/key-249');
-  await expect(config.newEntry).toHaveCount(0);
+  await expect(config.newKey).toHaveCount(0);
 });
 
 test('shows where the open namespace is among many', async ({ as, api, namespace }) => {

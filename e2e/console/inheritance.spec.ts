@@ -89,7 +89,7 @@ test('renames a consumer with its link, but no source', async ({ as, api, namesp
   const { dialog } = new ServicePage(page);
   const rename = async (from: string): Promise<void> => {
     await page.goto(paths.namespace(from));
-    await page.getByRole('button', { name: 'Import, export and more' }).click();
+    await page.getByRole('button', { name: 'More actions' }).click();
     await page.getByRole('menuitem', { name: /^Rename/ }).click();
     await dialog.getByLabel('New path').fill(after);
   };

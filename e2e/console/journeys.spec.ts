@@ -37,7 +37,7 @@ test('the keyboard alone requires approval, proposes, approves and rolls out', a
     await tabTo(settings.field('Approval in prod'), 'Space');
     await tabTo(settings.unsaved.getByRole('button', { name: 'Confirm and save' }));
     await expect(settings.unsaved).toBeHidden();
-    await tabTo(ana.getByRole('heading', { level: 1 }).getByRole('link'));
+    await tabTo(ana.getByRole('link', { name: 'Keys', exact: true }));
     await tabTo(ana.getByRole('table').getByRole('link', { name: 'pool', exact: true }).or(service.cell('pool in prod')).first(), 'End');
     await tabTo(service.cell('pool in prod'));
     await ana.keyboard.type('40\n');
@@ -123,7 +123,7 @@ test('Back asks before it discards a form, and keeps the open editor of a cell',
   const page = await as('admin', { at: paths.settings(namespace) });
   const service = new ServicePage(page);
   const back = async (): Promise<void> => page.evaluate(() => history.back());
-  await page.getByRole('heading', { level: 1 }).getByRole('link').click();
+  await page.getByRole('link', { name: 'Keys', exact: true }).click();
   await page.getByRole('button', { name: 'New key' }).click();
   await service.dialog.getByRole('textbox').first().fill('half-typed');
   await back();

@@ -30,8 +30,8 @@ export class ConfigPages {
     return this.page.getByRole('searchbox', { name: 'Filter keys' });
   }
 
-  get newEntry(): Locator {
-    return this.page.getByRole('link', { name: 'New entry' }).first();
+  get newKey(): Locator {
+    return this.page.getByRole('button', { name: 'New key' });
   }
 
   get newNamespace(): Locator {
@@ -39,7 +39,7 @@ export class ConfigPages {
   }
 
   get more(): Locator {
-    return this.page.getByRole('button', { name: 'Import, export and more' });
+    return this.page.getByRole('button', { name: 'More actions' });
   }
 
   /** What is open; passing notices have that role too, but are not modal. */
@@ -49,6 +49,8 @@ export class ConfigPages {
 
   /** Opens what the menu of the namespace offers. */
   async choose(action: string): Promise<void> {
+    // The page of a service, which may still be shown, has a menu of the same name.
+    await this.page.getByRole('navigation', { name: 'Namespace', exact: true }).waitFor();
     await this.more.click();
     await this.page.getByRole('menuitem', { name: action }).click();
   }

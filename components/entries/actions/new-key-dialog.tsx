@@ -14,8 +14,11 @@ import { ENTRY_TYPES } from '../../../lib/contract/model.ts';
 import { isKey, keyFault } from '../../../lib/contract/names.ts';
 import { suggestType } from '../../../lib/values/suggest-type.ts';
 import { TYPE_LABELS } from '../strings.ts';
+import { paths } from '../../shell/paths.ts';
+import { cx } from '../../ui/cx.ts';
+import { Link } from '../../ui/link.tsx';
 
-/** Adds a key to several environments. One whose field is empty gets the value of the first. */
+/** Adds a key to one or more environments. One whose field is empty gets the value of the first. */
 export function NewKey({
   environments,
   onClose,
@@ -47,7 +50,7 @@ export function NewKey({
   return (
     <Review title="New key" edits={edits} onClose={onClose}>
       <NameField first label="Key" placeholder="db/pool-size" value={key} error={key === '' ? null : keyFault(key)} onChange={setKey} />
-      <div className="grid gap-3 sm:grid-cols-3">
+      <div className={cx('grid gap-3', environments.length > 1 && 'sm:grid-cols-3')}>
         {environments.map((namespace) => (
           <div key={namespace} className="flex flex-col gap-1">
             <CheckField
@@ -90,6 +93,11 @@ export function NewKey({
           )}
         </Field>
       </div>
+      {targets.length === 1 ? (
+        <Link href={paths.newEntry(first, key || undefined)} className="self-start text-xs text-ink-soft underline">
+          Write a long value in the full editor
+        </Link>
+      ) : null}
     </Review>
   );
 }

@@ -29,7 +29,7 @@ import type { UnavailableInstance } from '../../../lib/contract/schemas/rollouts
 import { useLayers } from '../../policies/environment.tsx';
 import { readersQuery } from './queries.ts';
 import { useClients } from './clients-link.tsx';
-import { NamespaceHeader } from '../namespace-header.tsx';
+import { PathHeader } from '../path-header.tsx';
 import { CLIENT_STATE_LABELS } from './strings.ts';
 
 const TONES = { has: 'ok', told: 'neutral', behind: 'warn', stalled: 'bad', waiting: 'accent', held: 'warn', fallback: 'bad' } as const;
@@ -66,7 +66,7 @@ export function ClientsPage({ namespace, requestsBar }: { readonly namespace: st
   const unavailable = new Map(useQuery(restartsQuery(reader, namespace)).data?.data.unavailable?.map((one) => [one.name, one]));
   return (
     <>
-      <NamespaceHeader namespace={namespace} current="clients" />
+      <PathHeader path={namespace} current="Clients" />
       <ReadNotices
         state={readState(query, null)}
         queryKey={readersQuery(reader, namespace, key, undefined).queryKey}

@@ -16,7 +16,7 @@ import { TextInput } from '../../ui/field.tsx';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import type { Revision } from '../../../lib/contract/model.ts';
 import { deletedQuery } from '../queries/history.ts';
-import { NamespaceHeader } from '../namespace-header.tsx';
+import { PathHeader } from '../path-header.tsx';
 import { VersionLine } from '../version-line.tsx';
 import { LastValue, RestoreLast } from './last-value.tsx';
 import { Link } from '../../ui/link.tsx';
@@ -42,7 +42,7 @@ export function DeletedPage({ namespace, failure }: { readonly namespace: string
   const read = list.data?.pages[0]?.meta;
   return (
     <>
-      <NamespaceHeader namespace={namespace} current="deleted" />
+      <PathHeader path={namespace} current="Deleted" />
       <div className="flex flex-wrap items-center gap-2 border-b px-4 py-2">
         <TextInput
           type="search"

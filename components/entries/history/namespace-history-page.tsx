@@ -20,7 +20,7 @@ import { useMomentText, useZoneChoice } from '../../ui/time.tsx';
 import { TextInput } from '../../ui/field.tsx';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { changesQuery } from '../queries/history.ts';
-import { NamespaceHeader } from '../namespace-header.tsx';
+import { PathHeader } from '../path-header.tsx';
 import { VersionLine } from '../version-line.tsx';
 import { Comparison } from '../compare/comparison.tsx';
 import { ChangeView } from './change-view.tsx';
@@ -57,7 +57,7 @@ export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPag
   const time = changes.find(({ version }) => version === at)?.first.time ?? at;
   return (
     <>
-      <NamespaceHeader namespace={namespace} current="history" />
+      <PathHeader path={namespace} current="History" />
       <div className="flex min-h-0 flex-1 flex-col lg:flex-row">
         <section
           aria-label="Changes"

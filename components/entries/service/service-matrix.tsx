@@ -1,9 +1,9 @@
 'use client';
 
 import { useQuery } from '@tanstack/react-query';
-import { Columns3, Plus } from 'lucide-react';
+import { Columns3 } from 'lucide-react';
 import type { ComponentType, ReactElement } from 'react';
-import { useEffect, useRef, useState } from 'react';
+import { useEffect, useState } from 'react';
 import { useAddress } from '../../shell/navigation/use-address.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
@@ -16,11 +16,10 @@ import { paths } from '../../shell/paths.ts';
 import { formatNumber, pluralize } from '../../ui/format.ts';
 import { MatrixTable } from './matrix-table.tsx';
 import { Button } from '../../ui/button.tsx';
-import { NativeSelect, TextInput } from '../../ui/field.tsx';
+import { NativeSelect } from '../../ui/field.tsx';
 import { CheckField } from '../../ui/form-fields.tsx';
 import type { MenuPart } from '../../ui/menu.tsx';
 import { Menu } from '../../ui/menu.tsx';
-import { isForPage, usePageKeys } from '../../ui/page-keys.ts';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import type { Matrix } from '../queries/matrix.ts';
 import { matrixQuery } from '../queries/matrix.ts';
@@ -31,6 +30,7 @@ import { VersionLine } from '../version-line.tsx';
 import type { EntryAction } from '../actions/action-dialog.tsx';
 import { InheritedNotices, InheritedProvider, useInheritedIn } from '../../inheritance/inherited.tsx';
 import { usePolicies } from '../../policies/environment.tsx';
+import { KeyFilter, NewKeyButton } from '../table/toolbar.tsx';
 
 /** Limit of the compare endpoint. */
 const COLUMNS_MAX = 6;
@@ -78,28 +78,14 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
   // `keepPreviousData` would keep a copy of the previous rows, which lacks later saves.
   const query = useQuery({ ...options, placeholderData: (previous) => previous });
   const matrix = query.data;
-  const { editing, controls } = useCellEditing(environments);
-
-  const filterField = useRef<HTMLInputElement>(null);
-  const newKey = (): void => onAction({ kind: 'new-key', environments: writable });
-  usePageKeys((event) => {
-    if (!isForPage(event) || (event.key !== '/' && event.key !== 'n')) return;
-    event.preventDefault();
-    if (event.key === '/') filterField.current?.focus();
-    else if (writable.length > 0) newKey();
-  });
+  const { editing, hasEdits, controls } = useCellEditing(environments);
   return (
     <InheritedProvider value={inherited}>
       <div className="flex min-h-13 shrink-0 flex-wrap items-center gap-x-3 gap-y-2 border-b px-4 py-2">
-        <TextInput
-          ref={filterField}
-          type="search"
+        <KeyFilter
           value={filter}
           maxLength={256}
           onChange={(event) => setFilter(event.target.value)}
-          placeholder="Filter keys"
-          aria-label="Filter keys"
-          aria-keyshortcuts="/"
           className="w-56 max-sm:flex-[1_1_10rem]"
         />
         <PhoneColumn columns={columns} shown={onPhone} onChange={(name) => set('environment', name)} />
@@ -110,10 +96,7 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
         <span className="ml-auto flex gap-2">
           <ColumnsMenu environments={environments} columns={columns} onChange={(next) => set('columns', next.map(leafOf).join(','))} />
           {writable.length === 0 ? null : (
-            <Button look="primary" onClick={newKey} aria-keyshortcuts="n">
-              <Plus aria-hidden />
-              New key
-            </Button>
+            <NewKeyButton hasEdits={hasEdits} onClick={() => onAction({ kind: 'new-key', environments: writable })} />
           )}
         </span>
       </div>

@@ -1,30 +1,25 @@
 'use client';
 
 import { useInfiniteQuery } from '@tanstack/react-query';
-import { Plug, Settings } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { Suspense, useMemo } from 'react';
 import { useAddress } from '../../shell/navigation/use-address.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
-import { useMay } from '../../shell/permissions.ts';
 import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
-import { EnvironmentBadge } from '../../policies/environment.tsx';
 import { environmentsOf } from '../../../lib/changes/stages.ts';
 import { paths } from '../../shell/paths.ts';
 import { NOTHING_READABLE } from '../strings.ts';
 import { ServiceCards } from './service-cards.tsx';
-import { Button, buttonStyle } from '../../ui/button.tsx';
-import { Link } from '../../ui/link.tsx';
-import { ServiceMenu } from './service-menu.tsx';
 import { lazyPart } from '../../ui/lazy-part.ts';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { namespacesQuery } from '../../shell/queries/namespaces.ts';
 import { useActionDialog } from '../actions/use-action-dialog.tsx';
 import { ServiceMatrix } from './service-matrix.tsx';
 import type { ServiceMatrixProps } from './service-matrix.tsx';
+import { PathHeader } from '../path-header.tsx';
 
 const ConnectDialog = lazyPart(async () => (await import('../clients/connect-dialog.tsx')).ConnectDialog);
 
@@ -36,35 +31,11 @@ export function ServicePage({ service, RequestsBar }: Pick<ServiceMatrixProps, '
   const names = useNamespaceNames();
   const environments = useMemo(() => environmentsOf(service, names ?? []), [service, names]);
   const below = list.data?.pages.flatMap(({ data }) => data.items).filter(({ namespace }) => namespace.startsWith(`${service}/`)) ?? [];
-  const administers = useMay('admin', service);
   const [open, dialog] = useActionDialog(service);
   const { query, write } = useAddress();
   return (
     <>
-      <div className="flex shrink-0 items-center gap-2 border-b px-4 py-3">
-        <h1 className="min-w-0 text-lg leading-8 font-semibold break-words">{service}</h1>
-        <EnvironmentBadge namespace={service} />
-        <p className="ml-1 min-w-0 flex-1 truncate text-sm text-ink-soft max-sm:invisible">
-          {below.find(({ namespace }) => namespace === environments.at(-1))?.description}
-        </p>
-        {environments.length > 0 ? (
-          <Button onClick={() => open({ kind: 'connect', environments })}>
-            <Plug aria-hidden />
-            <span className="max-sm:sr-only">Connect</span>
-          </Button>
-        ) : administers ? (
-          <Button look="primary" onClick={() => open({ kind: 'new-service' })}>
-            New service
-          </Button>
-        ) : null}
-        {administers ? (
-          <Link href={paths.settings(service)} className={buttonStyle()}>
-            <Settings aria-hidden />
-            <span className="max-sm:sr-only">Settings</span>
-          </Link>
-        ) : null}
-        <ServiceMenu service={service} environments={environments} onAction={open} />
-      </div>
+      <PathHeader path={service} current="Keys" environments={environments} />
       {names === undefined ? (
         <div className="flex flex-col gap-3 p-4">
           <ReadNotices state={readState(list, null)} queryKey={options.queryKey} data={undefined} />

@@ -2,10 +2,9 @@
 
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import type { UseInfiniteQueryResult } from '@tanstack/react-query';
-import { Columns3, Plus } from 'lucide-react';
-import { useRouter } from 'next/navigation';
-import type { ReactElement, ReactNode, RefObject } from 'react';
-import { Suspense, useCallback, useDeferredValue, useEffect, useMemo, useRef } from 'react';
+import { Columns3 } from 'lucide-react';
+import type { ReactElement, ReactNode } from 'react';
+import { Suspense, useCallback, useDeferredValue, useEffect, useMemo } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import type { FirstFailure } from '../../shell/reads/read-state.ts';
@@ -17,17 +16,13 @@ import { EntriesTable, EntriesTableSkeleton } from './entries-table.tsx';
 import type { TableView } from './table-view.ts';
 import { COLUMN_LABELS, OPTIONAL_COLUMNS } from './table-view.ts';
 import type { CellValue } from './value-cell.tsx';
-import { paths } from '../../shell/paths.ts';
-import { Button, buttonStyle } from '../../ui/button.tsx';
+import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
-import { TextInput } from '../../ui/field.tsx';
-import { Link } from '../../ui/link.tsx';
 import { Menu } from '../../ui/menu.tsx';
-import { isForPage, usePageKeys } from '../../ui/page-keys.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { type ListedEntry, entriesQuery, listed } from '../queries/entries.ts';
 import { namespaceQuery } from '../../shell/queries/namespaces.ts';
-import { NamespaceHeader } from '../namespace-header.tsx';
+import { PathHeader } from '../path-header.tsx';
 import { RowMenu } from './row-menu.tsx';
 import { useCellEditing } from './use-cell-editing.tsx';
 import { useActionDialog } from '../actions/use-action-dialog.tsx';
@@ -41,6 +36,7 @@ import { usePolicies } from '../../policies/environment.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
 import { lazyPart } from '../../ui/lazy-part.ts';
 import { SecretsAmong } from '../../policies/secret-masking.tsx';
+import { KeyFilter, NewKeyButton } from './toolbar.tsx';
 
 const LinksBar = lazyPart(async () => (await import('../../inheritance/reach.tsx')).LinksBar);
 const NoEntries = lazyPart(async () => (await import('./no-entries.tsx')).NoEntries);
@@ -77,8 +73,6 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
   // Filtering, sorting and resolving need every key, so the whole list is loaded for them.
   const more = useNextPage(list, deferredFilter !== '' || view.sorting !== null || inherited.entries.size > 0);
 
-  const filterInput = useShortcuts(namespace, writes);
-
   const { selection, clear } = useSelection();
   const chosen = useMemo(
     () => (selection.chosen.size === 0 ? NONE : loaded.filter(({ key }) => selection.chosen.has(key))),
@@ -86,7 +80,7 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
   );
   const first = chosen[0];
   const [setWork, dialog] = useActionDialog(namespace, clear);
-  const { editing, controls } = useCellEditing([namespace]);
+  const { editing, hasEdits, controls } = useCellEditing([namespace]);
   const renderActions = useCallback(
     (cell: CellValue, tabIndex: number) => (
       <RowMenu path={cell.namespace} entryKey={cell.key} cells={[cell]} tabIndex={tabIndex} onAction={setWork} />
@@ -96,28 +90,22 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
   const total = Math.max(about.data?.data.entries ?? 0, all.length);
   return (
     <InheritedProvider value={inherited}>
-      <NamespaceHeader namespace={namespace} current="entries" />
+      <PathHeader path={namespace} current="Keys" />
       <Suspense>{(inherits ?? sharedWith) === undefined ? null : <LinksBar namespace={namespace} />}</Suspense>
-      <div className="flex min-h-13 flex-wrap items-center gap-2 border-b px-4 py-2">
-        <TextInput
-          ref={filterInput}
-          type="search"
+      <div className="flex min-h-13 flex-wrap items-center gap-x-3 gap-y-2 border-b px-4 py-2">
+        <KeyFilter
           value={view.filter}
           onChange={(event) => change({ filter: event.target.value })}
-          placeholder="Filter keys"
-          aria-label="Filter keys"
-          aria-keyshortcuts="/"
-          title="Press / to filter"
-          className={cx('w-64 max-sm:basis-full', first !== undefined && 'max-sm:hidden')}
+          className={cx('w-56 max-sm:flex-[1_1_6rem]', first !== undefined && 'max-sm:hidden')}
         />
         {first === undefined ? (
           <Counted
-            namespace={namespace}
             said={list.data === undefined ? null : countText(deferredFilter === '' ? total : entries.length, total)}
             loading={deferredFilter !== '' && list.hasNextPage ? loaded.length : null}
             view={view}
             onView={change}
             writes={writes}
+            newKey={<NewKeyButton hasEdits={hasEdits} onClick={() => setWork({ kind: 'new-key', environments: [namespace] })} />}
           />
         ) : (
           <SelectedEntries
@@ -177,18 +165,18 @@ function withInherited(namespace: string, own: readonly ListedEntry[], inherited
 }
 
 interface CountedProps {
-  readonly namespace: string;
   /** Text with the number of all entries, or of those that are shown. */
   readonly said: string | null;
   /** Number of entries that are loaded, if a filter is waiting for the rest; null otherwise. */
   readonly loading: number | null;
   readonly writes: boolean;
+  readonly newKey: ReactNode;
   readonly view: TableView;
   readonly onView: (part: Partial<TableView>) => void;
 }
 
 /** Right half of the bar if no entry is selected. */
-function Counted({ namespace, said, loading, writes, view: { columns }, onView }: CountedProps): ReactElement {
+function Counted({ said, loading, writes, newKey, view: { columns }, onView }: CountedProps): ReactElement {
   return (
     <>
       <output className="tnum text-xs text-ink-faint">
@@ -210,7 +198,7 @@ function Counted({ namespace, said, loading, writes, view: { columns }, onView }
           </Button>
         }
       />
-      {writes ? <NewEntryLink namespace={namespace} /> : null}
+      {writes ? newKey : null}
     </>
   );
 }
@@ -252,35 +240,9 @@ function Entries(props: EntriesProps): ReactElement | null {
   if (!isHydrated) return null;
   return (
     <Suspense>
-      <NoEntries filter={filter} newEntry={writes ? <NewEntryLink namespace={namespace} /> : null} onImport={onImport} onClear={onClear} />
+      <NoEntries filter={filter} writes={writes} onImport={onImport} onClear={onClear} />
     </Suspense>
   );
-}
-
-function NewEntryLink({ namespace }: { readonly namespace: string }): ReactElement {
-  return (
-    <Link href={paths.newEntry(namespace)} className={buttonStyle({ look: 'primary' })} aria-keyshortcuts="n">
-      <Plus aria-hidden />
-      New entry
-    </Link>
-  );
-}
-
-/** Shortcuts of the page, which do not work while the reader is typing. `/` focuses the filter, and `n` creates an entry. */
-function useShortcuts(namespace: string, writes: boolean): RefObject<HTMLInputElement | null> {
-  const filter = useRef<HTMLInputElement>(null);
-  const router = useRouter();
-  usePageKeys((event) => {
-    if (!isForPage(event)) return;
-    if (event.key === '/') {
-      event.preventDefault();
-      filter.current?.focus();
-    } else if (event.key === 'n' && writes) {
-      event.preventDefault();
-      router.push(paths.newEntry(namespace));
-    }
-  });
-  return filter;
 }
 
 function countText(shown: number, total: number): string {

@@ -1,7 +1,7 @@
 'use client';
 
 import { useRouter } from 'next/navigation';
-import type { ReactElement, ReactNode } from 'react';
+import type { ReactElement } from 'react';
 import { useEffect } from 'react';
 import { paths } from '../../shell/paths.ts';
 import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
@@ -11,14 +11,13 @@ import { Link } from '../../ui/link.tsx';
 
 export interface NoEntriesProps {
   readonly filter: string;
-  /** The link to a new entry; null for a user who may not write. */
-  readonly newEntry: ReactNode;
+  readonly writes: boolean;
   readonly onImport: () => void;
   readonly onClear: () => void;
 }
 
 /** Says why the page of a namespace has no table. */
-export function NoEntries({ filter, newEntry, onImport, onClear }: NoEntriesProps): ReactElement {
+export function NoEntries({ filter, writes, onImport, onClear }: NoEntriesProps): ReactElement {
   if (filter !== '') {
     return (
       <EmptyState title={`No key matches “${filter}”.`} lead="">
@@ -32,13 +31,8 @@ export function NoEntries({ filter, newEntry, onImport, onClear }: NoEntriesProp
     );
   }
   return (
-    <EmptyState title="No entries yet" lead="An entry is a key with a value: text, JSON, YAML, a number or a boolean.">
-      {newEntry !== null ? (
-        <div className="flex flex-wrap justify-center gap-2">
-          {newEntry}
-          <Button onClick={onImport}>Import</Button>
-        </div>
-      ) : null}
+    <EmptyState title="No keys yet" lead={writes ? 'Choose New key, or import a file.' : ''}>
+      {writes ? <Button onClick={onImport}>Import</Button> : null}{' '}
     </EmptyState>
   );
 }

@@ -19,7 +19,11 @@ import { toast } from '../../ui/toast.ts';
 const ValueDialog = lazyPart(async () => (await import('./value-dialog.tsx')).ValueDialog);
 
 /** In-place editing for a table of these namespaces. `controls` is the bar that leads to the review, and the editor for long values. */
-export function useCellEditing(namespaces: readonly string[]): { readonly editing: CellEditing; readonly controls: ReactElement } {
+export function useCellEditing(namespaces: readonly string[]): {
+  readonly editing: CellEditing;
+  readonly hasEdits: boolean;
+  readonly controls: ReactElement;
+} {
   const { edits, add, drop } = usePendingEdits();
   const [open, setOpen] = useState<CellValue | null>(null);
   const editing = useMemo(
@@ -36,6 +40,7 @@ export function useCellEditing(namespaces: readonly string[]): { readonly editin
   const here = [...edits.values()].filter(({ namespace }) => namespaces.includes(namespace));
   return {
     editing,
+    hasEdits: here.length > 0,
     controls: (
       <>
         {here.length === 0 ? null : <PendingBar edits={here} />}

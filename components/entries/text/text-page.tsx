@@ -29,7 +29,7 @@ import { wholeQuery } from '../queries/compare.ts';
 import { metaOf, reaches } from '../../shell/queries/newest.ts';
 import { useInheritedIn } from '../../inheritance/inherited.tsx';
 import { pluralize } from '../../ui/format.ts';
-import { NamespaceHeader } from '../namespace-header.tsx';
+import { PathHeader } from '../path-header.tsx';
 import { VersionLine } from '../version-line.tsx';
 
 /** Page that edits all entries of a namespace as one text. */
@@ -39,7 +39,7 @@ export function TextPage({ namespace }: { readonly namespace: string }): ReactEl
   const query = useQuery(options);
   return (
     <>
-      <NamespaceHeader namespace={namespace} current="text" />
+      <PathHeader path={namespace} current="Edit as text" />
       <ReadNotices state={readState(query, null)} queryKey={options.queryKey} data={query.data} className="px-4 py-3" />
       {query.data === undefined ? (
         query.isError ? null : (

@@ -1,0 +1,156 @@
+'use client';
+
+import { useQuery } from '@tanstack/react-query';
+import { ArrowRight, ChevronDown, Ellipsis, GitCompareArrows, Plug } from 'lucide-react';
+import { useRouter } from 'next/navigation';
+import type { ReactElement } from 'react';
+import { useConsole } from '../shell/console-provider.tsx';
+import { useMayIn } from '../shell/permissions.ts';
+import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
+import { EnvironmentBadge } from '../policies/environment.tsx';
+import { leafOf, partnersOf, serviceOf } from '../../lib/changes/stages.ts';
+import { paths } from '../shell/paths.ts';
+import { Button, buttonStyle } from '../ui/button.tsx';
+import { chosenTabStyle, otherTabStyle, tabStyle } from '../ui/link-tabs.tsx';
+import { Link } from '../ui/link.tsx';
+import { namespaceQuery } from '../shell/queries/namespaces.ts';
+import { useActionDialog } from './actions/use-action-dialog.tsx';
+import { cx } from '../ui/cx.ts';
+import { Menu } from '../ui/menu.tsx';
+import { OnDemand } from '../ui/on-demand.tsx';
+
+const loadMenu = () => import('./path-menu-popup.tsx');
+
+const TABS = {
+  Keys: paths.namespace,
+  'Edit as text': paths.text,
+  History: paths.changes,
+  Clients: paths.clients,
+  Deleted: paths.deleted,
+  Settings: paths.settings,
+} as const;
+type Tab = keyof typeof TABS;
+const SERVICE_TABS: readonly Tab[] = ['Keys', 'History', 'Clients', 'Settings'];
+
+interface PathHeaderProps {
+  readonly path: string;
+  readonly current: Tab;
+  /** Those of a service; undefined for a namespace. */
+  readonly environments?: readonly string[] | undefined;
+}
+
+/** Title, actions and tabs of every page about a service or namespace. Its height does not depend on the tab or on what has loaded. */
+export function PathHeader(props: PathHeaderProps): ReactElement {
+  const { path, environments } = props;
+  const { reader } = useConsole();
+  const may = useMayIn();
+  const namespaces = environments ?? [path];
+  // A service has no record of its own, so its last environment describes it.
+  const main = namespaces.at(-1);
+  const about = useQuery({ ...namespaceQuery(reader, main ?? path), enabled: main !== undefined }).data?.data;
+  const [open, dialog] = useActionDialog(path);
+  const partners = partnersOf(main ?? path, useNamespaceNames() ?? []);
+  const parent = serviceOf(path);
+  const summary = [about?.description, about?.owner && `Owner: ${about.owner}`].filter(Boolean).join(' · ');
+  const hasMenu = environments === undefined || may('admin', path) || environments.some((one) => may('editor', one));
+  return (
+    <div className="shrink-0 border-b px-4 pt-3">
+      <div className="flex items-start gap-2">
+        <div className="flex min-h-8 min-w-0 flex-1 flex-wrap items-center gap-x-3">
+          <h1 className="min-w-0 text-lg font-semibold break-words max-sm:basis-full">
+            {parent === '' ? null : (
+              <>
+                <Link href={paths.service(parent)} className="font-normal text-ink-soft hover:text-accent hover:underline">
+                  {parent}
+                </Link>
+                /
+              </>
+            )}
+            {leafOf(path)}
+          </h1>
+          <EnvironmentBadge namespace={path} />
+          <p className="h-5 min-w-0 flex-1 truncate text-sm text-ink-soft" title={summary}>
+            {summary}
+          </p>
+        </div>
+        {main === undefined ? null : (
+          <>
+            <Button onClick={() => open({ kind: 'connect', environments: namespaces })}>
+              <Plug aria-hidden />
+              <span className="max-lg:sr-only">Connect</span>
+            </Button>
+            <Link href={paths.compare(partners?.from ?? main, partners?.to)} className={buttonStyle()}>
+              <GitCompareArrows aria-hidden />
+              <span className="max-lg:sr-only">Compare</span>
+            </Link>
+          </>
+        )}
+        {main === undefined && props.current === 'Keys' && may('admin', path) ? (
+          <Button look="primary" onClick={() => open({ kind: 'new-service' })}>
+            New service
+          </Button>
+        ) : null}
+        {hasMenu ? (
+          <OnDemand
+            kind="menu"
+            load={loadMenu}
+            popup={{ path, environments, about, open }}
+            trigger={
+              <Button size="icon" aria-label="More actions" title="More actions">
+                <Ellipsis aria-hidden />
+              </Button>
+            }
+          />
+        ) : null}
+      </div>
+      <Tabs {...props} />
+      {dialog}
+    </div>
+  );
+}
+
+/** History and clients belong to one environment, so these tabs of a service ask for it. */
+function Tabs({ path, current, environments }: PathHeaderProps): ReactElement {
+  const [may, router] = [useMayIn(), useRouter()];
+  const isService = environments !== undefined;
+  const render = (tab: Tab): ReactElement | null => {
+    const className = cx(tabStyle, '-outline-offset-2', tab === current ? chosenTabStyle : otherTabStyle);
+    if (tab !== current && ((tab === 'Settings' && !may('admin', path)) || (tab === 'Edit as text' && !may('editor', path)))) return null;
+    if (!isService || tab === 'Keys' || tab === 'Settings')
+      return (
+        <Link
+          key={tab}
+          href={isService && tab === 'Keys' ? paths.service(path) : TABS[tab](path)}
+          aria-current={tab === current ? 'page' : undefined}
+          className={className}
+        >
+          {tab === 'Keys' && environments?.length === 0 ? 'Services' : tab}
+        </Link>
+      );
+    return environments.length === 0 ? null : (
+      <Menu
+        key={tab}
+        parts={environments.map((one) => ({
+          kind: 'action',
+          label: leafOf(one),
+          Icon: ArrowRight,
+          onChoose: () => router.push(TABS[tab](one)),
+        }))}
+        trigger={
+          <button type="button" className={className}>
+            {tab}
+            <ChevronDown className="size-3" aria-hidden />
+          </button>
+        }
+      />
+    );
+  };
+  return (
+    <nav
+      aria-label={isService ? 'Service' : 'Namespace'}
+      className={cx('scroll-thin flex gap-4 overflow-x-auto', !isService && 'max-sm:-mx-2 max-sm:justify-between max-sm:gap-0.5')}
+    >
+      {(isService ? SERVICE_TABS : (Object.keys(TABS) as Tab[])).map(render)}
+    </nav>
+  );
+}
