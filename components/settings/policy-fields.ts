@@ -122,8 +122,8 @@ export const FIELDS = {
   bake: ofRollout('bake', 'Bake time per stage', String),
   timeout: ofRollout('timeout', 'Time to accept', String),
   maxUnavailable: ofRollout('maxUnavailable', 'Maximum unavailable per service', parseLimit),
-  maxSilent: ofRollout('maxSilent', 'Maximum silent, in percent', (text) => wholeNumber(text.replace(/%$/, ''))),
-  minInstances: ofRollout('minInstances', 'Minimum of instances', wholeNumber),
+  maxSilent: ofRollout('maxSilent', 'Instances that may stop reporting (%)', (text) => wholeNumber(text.replace(/%$/, ''))),
+  minInstances: ofRollout('minInstances', 'Minimum instances', wholeNumber),
   healthUrl: ofRollout('healthUrl', 'Health URL', String),
   schemas: {
     label: 'Schemas',
@@ -176,6 +176,15 @@ export const FIELDS = {
 
 export type FieldName = keyof typeof FIELDS;
 export const FIELD_NAMES = Object.keys(FIELDS) as readonly FieldName[];
+
+/** Describes a field in a few words; null if it has its default. */
+export function fieldSummary(name: FieldName, text: string): string | null {
+  const { label, read } = FIELDS[name];
+  if (text === read({})) return null;
+  if (name === 'emergency') return 'No emergency publishing';
+  if (name === 'schemas') return (JSON.parse(text) as RuleForm[]).map(({ keys }) => keys).join(', ');
+  return text === ON || name === 'labels' ? label : `${label}: ${text.replaceAll('\n', ', ')}`;
+}
 
 /** Edited fields, each with the text that was stored when the user began to edit it. */
 export type PolicyDraft = Readonly<Partial<Record<FieldName, { readonly base: string; readonly text: string }>>>;

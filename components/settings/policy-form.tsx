@@ -16,19 +16,25 @@ import { CheckField, NameField } from '../ui/form-fields.tsx';
 import { Panel } from '../ui/page.tsx';
 import { toast } from '../ui/toast.ts';
 import { ColourOptions, LabelRows } from './label-rows.tsx';
-import { type FieldName, FIELDS, type LabelRule, ON } from './policy-fields.ts';
+import { type FieldName, FIELDS, fieldSummary, type LabelRule, ON } from './policy-fields.ts';
 import type { PolicyDrafts } from './use-policy-drafts.ts';
 import type { Preview } from './use-policy-save.ts';
 import { useSchemaHelp } from './use-schema-help.ts';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
+import { inSettingsTerms } from '../policies/strings.ts';
+import type { InForce, PolicyContent } from '../../lib/contract/policy.ts';
+import { focusField, Section } from './section.tsx';
 
 const HINTS: Partial<Record<FieldName, string>> = {
   approvers: 'Access rules, separated by commas. By default, all editors and administrators.',
   trusted: 'API keys and workload rules whose requests need no extra approval.',
   unreviewed: 'For example dev, staging. Schemas and all other rules still apply there.',
-  rollout: 'Entries then change only through a rollout with this plan. Otherwise the plan is the default.',
-  requireHealthCheck: 'Like the minimum of instances, this binds only where a rollout is required.',
-  bake: 'A duration, or manual',
+  review: 'Values then change only through change requests.',
+  rollout: 'Values then change only in stages, by the rollout plan.',
+  requireHealthCheck: 'Applies only where a rollout is required.',
+  minInstances: 'Applies only where a rollout is required.',
+  bake: 'How long a stage is watched before the next: a duration, or manual',
+  timeout: 'How long an instance may take to apply the change',
   maxUnavailable: 'A number of instances, or a percentage',
   healthUrl: 'Must return 2xx throughout a rollout. Its host must be in webhook-allow.',
   required: 'One per line, without wildcards. They cannot be deleted, and are marked where they are missing.',
@@ -40,6 +46,11 @@ const HINTS: Partial<Record<FieldName, string>> = {
   label: 'For example production. Shown wherever something is read or changed here.',
 };
 
+const LINKS = ['inherits', 'sharedWith'] as const;
+const REVIEW_TEXTS = ['approvals', 'approvers', 'trusted', 'unreviewed'] as const;
+const PLAN_TEXTS = ['stages', 'bake', 'timeout', 'maxUnavailable', 'maxSilent', 'minInstances', 'healthUrl'] as const;
+const PLAN_CHECKS = ['requireHealthCheck', 'paceWrites'] as const;
+const KEY_LISTS = ['required', 'restricted', 'secret', 'own'] as const;
 const LINKED_MAX = 12;
 const PLAN = completePlan({});
 const PLACEHOLDERS: Partial<Record<FieldName, string>> = {
@@ -72,7 +83,7 @@ function Matches({ preview, name }: ControlProps): ReactElement {
         .filter(({ field }) => `/${field.replace('.', '/')}` === FIELDS[name].pointer)
         .map((one) => (
           <span key={one.pattern} className={one.count === 0 ? 'text-warn' : 'text-ink-soft'}>
-            <span className="font-mono font-medium">{one.pattern}</span> matches {countText(one, complete)}
+            <span className="font-mono font-medium">{one.pattern}</span> matches {inSettingsTerms(countText(one, complete))}
             {one.count === 0 ? null : `: ${namesText(one)}`}
           </span>
         ))}
@@ -141,21 +152,13 @@ function Schemas(props: PolicyFormProps): ReactElement {
   );
 }
 
-function Section({ title, children }: { readonly title: string; readonly children: ReactNode }): ReactElement {
-  return (
-    <Panel title={title}>
-      <div className="grid grid-cols-1 gap-x-8 gap-y-4 sm:grid-cols-2">{children}</div>
-    </Panel>
-  );
-}
-
 /** Links apply to single namespaces, so a service has these fields for each environment. */
 function SharedValues({ namespaces, ...props }: PolicyFormProps & { readonly namespaces: readonly string[] }): ReactElement {
   const { path, drafts } = props;
   const policies = usePolicies();
   const lead = useRef<HTMLParagraphElement>(null);
   useEffect(() => {
-    if (location.hash === '#shared-values') lead.current?.parentElement?.querySelector('input')?.focus();
+    if (location.hash === '#shared-values') focusField(lead.current?.parentElement?.querySelector('input'));
   }, []);
   const field = (namespace: string, name: 'inherits' | 'sharedWith'): ReactElement => (
     <NameField
@@ -171,23 +174,50 @@ function SharedValues({ namespaces, ...props }: PolicyFormProps & { readonly nam
       onChange={(text) => drafts.set(namespace, name, text.replaceAll(', ', '\n'))}
     />
   );
+  const links = namespaces.flatMap((namespace) => LINKS.map((name) => [namespace, name] as const));
   return (
-    <Section title="Shared values">
+    <Section
+      title="Shared values"
+      summary={LINKS.map((name) => fieldSummary(name, namespaces.flatMap((one) => drafts.textOf(one, name) || []).join('\n')))}
+      isEdited={drafts.edited.some(({ changed }) => LINKS.some((name) => changed.includes(name)))}
+      hasError={LINKS.some((name) => faultOf({ ...props, name }) !== null)}
+    >
       <p ref={lead} className="col-span-full text-xs text-ink-soft">
         Inherit from up to four namespaces, such as shared/prod, separated by commas. Values set here take priority, then later namespaces.
         “Shared with” names who may inherit from here, such as */prod.
       </p>
-      {namespaces.flatMap((namespace) => [field(namespace, 'inherits'), field(namespace, 'sharedWith')])}
+      {links.map((link) => field(...link))}
     </Section>
   );
 }
 
-/** All fields of the policy of one path. @param requiredBy paths above whose policies require approval here */
-export function PolicyForm({
-  requiredBy,
-  environments,
+/** The switches for approval and rollouts of a path without environments, which has no grid. */
+export function RuleSwitches({
+  inherited,
   ...props
-}: PolicyFormProps & Readonly<Record<'requiredBy' | 'environments', readonly string[]>>): ReactElement {
+}: PolicyFormProps & { readonly inherited: readonly InForce<PolicyContent>[] }): ReactElement {
+  const check = (name: FieldName, requires: (policy: PolicyContent) => boolean): ReactElement => {
+    const above = inherited.filter(({ value }) => requires(value)).map(({ from }) => from || 'the cluster');
+    return (
+      <Check
+        {...props}
+        name={name}
+        hint={above.length === 0 ? undefined : `Already required by ${above.join(' and ')}, whatever is set here.`}
+      />
+    );
+  };
+  return (
+    <Panel>
+      <div className="flex flex-wrap gap-x-16 gap-y-3">
+        {check('review', ({ review }) => review !== undefined)}
+        {check('rollout', ({ rollout }) => rollout?.required === true)}
+      </div>
+    </Panel>
+  );
+}
+
+/** The fields of the policy of one path, except the switches for approval and rollouts. */
+export function PolicyForm({ environments, ...props }: PolicyFormProps & { readonly environments: readonly string[] }): ReactElement {
   const { path, drafts } = props;
   const texts = (names: readonly FieldName[], lines = false): ReactNode =>
     names.map((name) => <Text key={name} {...props} name={name} lines={lines} />);
@@ -195,38 +225,46 @@ export function PolicyForm({
   const isNamespace = useNamespaceNames()?.includes(path) === true;
   const hasOwnLinks =
     isNamespace || environments.length === 0 || drafts.textOf(path, 'inherits') + drafts.textOf(path, 'sharedWith') !== '';
-  const ownPlans = environments.filter((one) => drafts.storedOf(one)?.rollout !== undefined);
-  const reviewHint =
-    requiredBy.length === 0
-      ? 'Entries then change only through change requests.'
-      : `Already required by ${requiredBy.map((from) => from || 'the cluster').join(' and ')}. A rule here adds to that.`;
+  const stateOf = (...names: readonly FieldName[]) => ({
+    summary: names.map((name) => fieldSummary(name, drafts.textOf(path, name))),
+    isEdited: names.some((name) => drafts.textOf(path, name) !== drafts.storedText(path, name)),
+    hasError: names.some((name) => faultOf({ ...props, name }) !== null),
+  });
+  const setBelow = (rule: 'review' | 'rollout', what: string): ReactNode => {
+    const own = environments.filter((one) => drafts.policyOf(one)?.[rule] !== undefined);
+    return own.length === 0 ? null : (
+      <p className="col-span-full text-xs text-ink-soft">
+        To change the {what} of {joinTruncated(own.map(leafOf), 10)}, choose the environment in the table above.
+      </p>
+    );
+  };
+  const reviewTexts = drafts.textOf(path, 'review') === ON ? REVIEW_TEXTS : [];
   return (
-    <>
-      <Section title="Approval">
-        <Check {...props} name="review" hint={reviewHint} />
-        {drafts.textOf(path, 'review') === ON ? texts(['approvals', 'approvers', 'trusted', 'unreviewed']) : null}
+    <Panel flush>
+      <SharedValues {...props} namespaces={[...(hasOwnLinks ? [path] : []), ...environments.slice(0, LINKED_MAX)]} />
+      <Section title="Approvers" {...stateOf(...reviewTexts, 'emergency')}>
+        {setBelow('review', 'approvers') ??
+          (reviewTexts.length > 0 ? null : (
+            <p className="col-span-full text-xs text-ink-soft">Require approval above to choose approvers.</p>
+          ))}
+        {texts(reviewTexts)}
         {checks(['emergency'])}
       </Section>
-      <Section title="Rollouts">
-        {ownPlans.length === 0 ? null : (
-          <p className="col-span-full text-xs text-warn">
-            These have a plan of their own, which their Settings change: {joinTruncated(ownPlans, 10)}
-          </p>
-        )}
-        {checks(['rollout', 'requireHealthCheck', 'paceWrites'])}
-        {texts(['stages', 'bake', 'timeout', 'maxUnavailable', 'maxSilent', 'minInstances', 'healthUrl'])}
+      <Section title="Rollout plan" {...stateOf(...PLAN_TEXTS, ...PLAN_CHECKS)}>
+        {setBelow('rollout', 'separate plan')}
+        {texts(PLAN_TEXTS)}
+        {checks(PLAN_CHECKS)}
       </Section>
-      <Section title="Schemas">
+      <Section title="Schemas" {...stateOf('schemas')}>
         <Schemas {...props} />
       </Section>
-      <Section title="Keys">
+      <Section title="Required and secret keys" {...stateOf(...KEY_LISTS)}>
         <p className="col-span-full text-xs text-ink-soft">
           Separate patterns by lines or commas. * stands for any text without a slash, ** for any text.
         </p>
-        {texts(['required', 'restricted', 'secret', 'own'], true)}
+        {texts(KEY_LISTS, true)}
       </Section>
-      <SharedValues {...props} namespaces={[...(hasOwnLinks ? [path] : []), ...environments.slice(0, LINKED_MAX)]} />
-      <Section title="Labels, deletions and exemptions">
+      <Section title="Labels and protection" {...stateOf('label', 'colour', 'labels', 'protected', 'except')}>
         {texts(['label'])}
         <Field label={FIELDS.colour.label}>
           {(control) => (
@@ -248,6 +286,6 @@ export function PolicyForm({
         {checks(['protected'])}
         {texts(['except'])}
       </Section>
-    </>
+    </Panel>
   );
 }

@@ -8,19 +8,19 @@ import { paths } from '../shell/paths.ts';
 import { useMayIn } from '../shell/permissions.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
-import { Button, buttonStyle } from '../ui/button.tsx';
+import { Button } from '../ui/button.tsx';
 import { Link } from '../ui/link.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { toast } from '../ui/toast.ts';
-
-const ACTION = `${buttonStyle({ size: 'sm' })} h-auto min-h-7 shrink whitespace-normal`;
+import { inSettingsTerms } from '../policies/strings.ts';
+import { isWithin } from '../../lib/contract/names.ts';
 
 /** Why the policy of a path is refused. If a source has to change first, it offers that step. */
 export function Refusal({ path, message }: { readonly path: string; readonly message: string }): ReactElement {
   const { reader } = useConsole();
   const [queries, may] = [useQueryClient(), useMayIn()];
   const [, unshared] = /^(\S+) is not shared with /.exec(message) ?? [];
-  const [, demand, lax] = / requires (.+), and its source (\S+) would not/.exec(message) ?? [];
+  const [, consumer, demand, lax] = /^(.+?) requires (.+), and its source (\S+) would not/.exec(message) ?? [];
   const share = useMutation({
     mutationFn: async (source: string) => {
       await updatePolicy(reader, source, (policy) => ({ ...policy, sharedWith: [...new Set([...(policy.sharedWith ?? []), path])] }));
@@ -32,7 +32,12 @@ export function Refusal({ path, message }: { readonly path: string; readonly mes
   if (unshared !== undefined) {
     const administers = may('admin', unshared);
     const action = (
-      <Button className={ACTION} disabled={share.isPending} onClick={() => share.mutate(unshared)}>
+      <Button
+        size="sm"
+        className="h-auto min-h-7 shrink whitespace-normal"
+        disabled={share.isPending}
+        onClick={() => share.mutate(unshared)}
+      >
         Share {unshared} with {path}
       </Button>
     );
@@ -45,11 +50,21 @@ export function Refusal({ path, message }: { readonly path: string; readonly mes
       </Notice>
     );
   }
-  const stricter =
-    lax === undefined || lax === path || !may('admin', lax) ? undefined : (
-      <Link href={paths.settings(lax)} className={ACTION}>
-        Require {demand} in {lax} first
-      </Link>
-    );
-  return <Notice look="bad" live="polite" title={message.startsWith(path) ? message : `${path}: ${message}`} actions={stricter} />;
+  if (lax === undefined)
+    return <Notice look="bad" live="polite" title={inSettingsTerms(message.startsWith(path) ? message : `${path}: ${message}`)} />;
+  const step = `${demand} in ${lax}`;
+  const title = isWithin(lax, path) ? (
+    `Also require ${step}`
+  ) : may('admin', lax) ? (
+    <Link href={paths.settings(lax)} className="underline">
+      Require {step} first
+    </Link>
+  ) : (
+    `Ask an administrator to require ${step} first`
+  );
+  return (
+    <Notice look="bad" live="polite" title={title}>
+      It shares its values with {consumer}, so its rules have to be at least as strict.
+    </Notice>
+  );
 }

@@ -42,18 +42,23 @@ const COLUMNS = Object.keys(RULES) as readonly Column[];
 interface GridProps {
   /** Path of the page. */
   readonly path: string;
-  readonly namespaces: readonly string[];
+  readonly environments: readonly string[];
   readonly drafts: PolicyDrafts;
 }
 
-/** The rules in force in each environment, with their sources. Approval and rollouts can be switched per environment. */
-export function RulesGrid({ namespaces, ...props }: GridProps): ReactElement {
+/** The path's own rules, then those in force in each environment. Approval and rollouts are switched here. */
+export function RulesGrid({ environments, ...props }: GridProps): ReactElement {
+  const { path, drafts } = props;
+  const namespaces = [path, ...environments];
+  const columns = COLUMNS.filter(
+    (column) => column === 'Approval' || column === 'Rollout' || namespaces.some((one) => RULES[column](one, drafts.policyOf).length > 0),
+  );
   return (
-    <Table label="Rules by environment" className="min-w-3xl table-fixed">
+    <Table label="Rules by environment" className={columns.length > 2 ? 'min-w-2xl table-fixed' : 'table-fixed'}>
       <thead>
         <tr>
           <Th>Environment</Th>
-          {COLUMNS.map((column) => (
+          {columns.map((column) => (
             <Th key={column}>{column}</Th>
           ))}
         </tr>
@@ -61,13 +66,20 @@ export function RulesGrid({ namespaces, ...props }: GridProps): ReactElement {
       <tbody>
         {namespaces.map((namespace) => (
           <tr key={namespace} className="align-top">
-            <th scope="row" className="border-b border-line/60 py-2 pl-4 text-left leading-6 font-medium break-words">
-              <Link href={paths.settings(namespace)} className="mr-2 inline-block min-h-6 hover:text-accent hover:underline">
-                {leafOf(namespace)}
-              </Link>
+            <th scope="row" className="border-b border-line/60 py-1.5 pl-4 text-left leading-6 font-medium break-words">
+              {namespace === path ? (
+                <span className="mr-2">{environments.length === 0 ? leafOf(path) : 'All environments'}</span>
+              ) : (
+                <Link
+                  href={paths.settings(namespace)}
+                  className="mr-2 inline-block min-h-6 underline decoration-line-strong underline-offset-2 hover:text-accent"
+                >
+                  {leafOf(namespace)}
+                </Link>
+              )}
               <EnvironmentBadge namespace={namespace} />
             </th>
-            {COLUMNS.map((column) => (
+            {columns.map((column) => (
               <RuleCell key={column} {...props} namespace={namespace} column={column} />
             ))}
           </tr>
@@ -77,25 +89,27 @@ export function RulesGrid({ namespaces, ...props }: GridProps): ReactElement {
   );
 }
 
-type CellProps = Omit<GridProps, 'namespaces'> & { readonly namespace: string; readonly column: Column };
+type CellProps = Omit<GridProps, 'environments'> & { readonly namespace: string; readonly column: Column };
 
 function RuleCell(props: CellProps): ReactElement {
-  const { namespace, column, drafts } = props;
-  const rules: readonly InForce<string>[] = RULES[column](namespace, drafts.policyOf);
-  const isUnsaved = JSON.stringify(rules) !== JSON.stringify(RULES[column](namespace, drafts.storedOf));
+  const { path, namespace, column, drafts } = props;
+  const rulesBy = (policyOf: PolicyOf): readonly InForce<string>[] =>
+    RULES[column](namespace, (one) => (namespace === path && one !== path ? undefined : policyOf(one)));
+  const rules = rulesBy(drafts.policyOf);
+  const isUnsaved = JSON.stringify(rules) !== JSON.stringify(rulesBy(drafts.storedOf));
   return (
-    <Td className="py-2">
+    <Td className="py-1.5">
       <div className="flex items-start gap-2 text-xs leading-6">
         {toggleOf(props)}
         <div className="min-w-0 break-words">
-          {rules.length === 0 ? <span className="text-ink-faint">None </span> : null}
+          {rules.length === 0 && namespace !== path ? <span className="text-ink-faint">None </span> : null}
           {[...new Set(rules.map(({ from }) => from))].map((source) => (
             <p key={source}>
               {joinTruncated(
                 rules.flatMap(({ from, value }) => (from === source ? [value] : [])),
                 KEYS_SHOWN_MAX,
               )}{' '}
-              {source === namespace ? null : source === '' ? (
+              {source === namespace || source === path ? null : source === '' ? (
                 <span className="text-ink-soft">from the cluster</span>
               ) : (
                 <Link href={paths.settings(source)} className="text-ink-soft underline underline-offset-2">
@@ -112,22 +126,26 @@ function RuleCell(props: CellProps): ReactElement {
 }
 
 /** A rule that is inherited is switched at its source, except that the page's own approval rule can exempt an environment. */
-function toggleOf({ path, namespace, column, drafts: { policyOf, set, isLoaded, storedText } }: CellProps): ReactNode {
+function toggleOf({ path, namespace, column, drafts: { policyOf, set, isLoaded, storedText, textOf } }: CellProps): ReactNode {
   const box = (label: string, sources: readonly string[], editable: readonly string[], onChange: (on: boolean) => void): ReactElement => (
     <input
       type="checkbox"
-      aria-label={`${label} in ${leafOf(namespace)}`}
+      aria-label={`${label} in ${namespace === path ? 'all environments' : leafOf(namespace)}`}
       checked={sources.length > 0}
       disabled={!isLoaded || sources.some((from) => !editable.includes(from))}
       onChange={({ target }) => onChange(target.checked)}
       className="mt-1 size-4 shrink-0 accent-accent"
     />
   );
+  const own = (label: string, name: 'review' | 'rollout'): ReactElement =>
+    box(label, textOf(path, name) === ON ? [path] : [], [path], (on) => set(path, name, on ? ON : ''));
   if (column === 'Rollout') {
+    if (namespace === path) return own('Rollout required', 'rollout');
     const { requiredBy } = rolloutInForce(namespace, policyOf);
     return box('Rollout required', requiredBy === null ? [] : [requiredBy], [namespace], (on) => set(namespace, 'rollout', on ? ON : ''));
   }
   if (column !== 'Approval') return null;
+  if (namespace === path) return own('Approval', 'review');
   const sources = reviewInForce(namespace, policyOf).review.map(({ from }) => from);
   const exempt = policyOf(path)?.review?.except ?? [];
   return box('Approval', sources, [namespace, path], (on) => {
@@ -136,6 +154,6 @@ function toggleOf({ path, namespace, column, drafts: { policyOf, set, isLoaded, 
       return set(path, 'unreviewed', exempt.filter((one) => one !== namespace).join(', '));
     }
     set(namespace, 'review', on ? ON : '');
-    if (!on && path !== namespace && sources.includes(path)) set(path, 'unreviewed', [...exempt, namespace].join(', '));
+    if (!on && sources.includes(path)) set(path, 'unreviewed', [...exempt, namespace].join(', '));
   });
 }

@@ -72,10 +72,7 @@ export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; rea
         )}
       </div>
       {emergency === null ? null : (
-        <Field
-          label="Reason for the emergency change"
-          hint="It is audited. Without an emergency, first propose own entries with these values."
-        >
+        <Field label="Reason for the emergency change" hint="It is audited. Without an emergency, first propose these values as overrides.">
           {(control) => (
             <TextInput {...control} maxLength={200} value={emergency.reason} onChange={({ target }) => emergency.set(target.value)} />
           )}

@@ -14,12 +14,13 @@ import { formatNumber } from '../ui/format.ts';
 import { Notice } from '../ui/notice.tsx';
 import { Panel } from '../ui/page.tsx';
 import { InheritedRules, inheritedRules } from './inherited-rules.tsx';
-import { PolicyForm } from './policy-form.tsx';
+import { PolicyForm, RuleSwitches } from './policy-form.tsx';
 import { RulesGrid } from './rules-grid.tsx';
 import { SaveBar } from './save-bar.tsx';
 import { type PolicyDrafts, usePolicyDrafts } from './use-policy-drafts.ts';
 import { usePolicySave } from './use-policy-save.ts';
 import { PathHeader } from '../entries/path-header.tsx';
+import { focusField } from './section.tsx';
 
 const ROWS_MAX = 50;
 
@@ -30,7 +31,7 @@ function useRestrictParameter(path: string, { isLoaded, textOf, set }: PolicyDra
   const add = useEffectEvent((added: string) => {
     set(path, 'restricted', [...new Set([...textOf(path, 'restricted').split('\n'), added])].filter(Boolean).join('\n'));
     write(paths.settings(path));
-    document.querySelector<HTMLElement>('textarea[name=restricted]')?.focus();
+    focusField(document.querySelector<HTMLElement>('textarea[name=restricted]'));
   });
   useEffect(() => {
     if (isLoaded && key !== null) add(key);
@@ -54,38 +55,38 @@ export function SettingsPage({ path }: { readonly path: string }): ReactElement 
   const administers = useMay('admin', path);
   const names = useNamesAt(path);
   const environments = environmentsOf(path, names);
-  const rows = environments.length === 0 || names.includes(path) ? [path, ...environments] : environments;
   const drafts = usePolicyDrafts(path, administers);
   const saving = usePolicySave(drafts);
   useRestrictParameter(path, drafts);
   const inherited = inheritedRules(path, drafts.storedOf);
+  const form = { path, drafts, preview: saving.previews.find(({ edited }) => edited.path === path) };
   return (
     <>
       <PathHeader path={path} current="Settings" environments={names.includes(path) ? undefined : environments} />
       <div className="scroll-thin relative min-h-0 flex-1 overflow-auto bg-ground p-4">
-        <fieldset disabled={saving.isPending} className="mx-auto flex max-w-6xl min-w-0 flex-col gap-4">
+        <fieldset disabled={saving.isPending} className="mx-auto flex max-w-6xl min-w-0 flex-col gap-3">
           {administers && drafts.edited.length === 0 ? <OutageNotice /> : null}
-          <Panel title="Rules by environment" flush>
-            <RulesGrid path={path} namespaces={rows.slice(0, ROWS_MAX)} drafts={drafts} />
-            {rows.length > ROWS_MAX ? (
-              <p className="px-4 py-2 text-xs text-ink-soft">and {formatNumber(rows.length - ROWS_MAX)} more, each with its own Settings</p>
-            ) : null}
-          </Panel>
+          {environments.length === 0 && administers ? (
+            drafts.isLoaded && <RuleSwitches {...form} inherited={inherited} />
+          ) : (
+            <Panel flush>
+              <RulesGrid path={path} environments={environments.slice(0, ROWS_MAX)} drafts={drafts} />
+              {environments.length > ROWS_MAX ? (
+                <p className="px-4 py-2 text-xs text-ink-soft">
+                  and {formatNumber(environments.length - ROWS_MAX)} more, each with its own Settings
+                </p>
+              ) : null}
+            </Panel>
+          )}
           <InheritedRules rules={inherited} />
           {drafts.error === null ? null : <Notice look="bad" live="assertive" title={drafts.error.message} />}
-          <p className="text-sm text-ink-soft">
+          <p className="-mb-1.5 text-xs text-ink-soft">
             {administers
               ? `The following applies to ${path} and everything below it.`
               : `Administrators of ${path} can change these rules.`}
           </p>
           {drafts.isLoaded ? (
-            <PolicyForm
-              path={path}
-              drafts={drafts}
-              environments={environments}
-              preview={saving.previews.find(({ edited }) => edited.path === path)}
-              requiredBy={inherited.filter(({ value }) => value.review !== undefined).map(({ from }) => from)}
-            />
+            <PolicyForm {...form} environments={environments} />
           ) : administers && drafts.error === null ? (
             <output className="text-sm text-ink-soft">Reading the current policy from the leader. Unsaved changes are kept.</output>
           ) : null}

@@ -13,6 +13,7 @@ import { pluralize } from '../ui/format.ts';
 import { toast } from '../ui/toast.ts';
 import type { EditedPolicy, PolicyDrafts } from './use-policy-drafts.ts';
 import { truncateList } from '../../lib/kernel/truncate.ts';
+import { inSettingsTerms } from '../policies/strings.ts';
 
 /** Pause in typing before a dry run. */
 const REST_MS = 400;
@@ -45,14 +46,14 @@ function findingsOf({ edited, change }: Preview): readonly string[] {
   const findings = [
     ...weaker.map((what) => (/ (?:is shared with|is unlinked from|no longer gives) /.test(what) ? what : `Weaker: ${what}`)),
     ...warnings,
-  ];
+  ].map(inSettingsTerms);
   if (approvers !== undefined && JSON.stringify(edited.policy.review) !== JSON.stringify(edited.stored.review))
     findings.push(`${pluralize(approvers, 'user', 'users')} could approve in ${edited.path}. The author of a request does not count`);
   if (mismatches === undefined || (mismatches.count === 0 && mismatches.complete)) return findings;
-  const count = pluralize(mismatches.count, 'stored entry does', 'stored entries do');
+  const count = pluralize(mismatches.count, 'stored value does', 'stored values do');
   return [
     ...findings,
-    `${mismatches.complete ? '' : 'At least '}${count} not match. Such entries stay readable, but their next write must match`,
+    `${mismatches.complete ? '' : 'At least '}${count} not match. Such values stay readable, but their next write must match`,
     ...mismatches.items.map(
       ({ namespace, key, errors }) =>
         `${namespace} ${key}: ${errors.map(({ valuePointer, detail }) => `${valuePointer} ${detail}`.trim()).join('; ')}`,

@@ -43,11 +43,11 @@ test(
       await table.dialog.getByRole('button', { name: /^(?:Save|Create)/ }).click();
       await expect(table.dialog).toBeHidden();
       await page.goto(paths.settings(shared));
-      await settings.field('Shared with').fill(`${namespace}/*/prod`);
+      await settings.fill('Shared with', `${namespace}/*/prod`);
       await settings.confirm('can let their readers see');
       for (const one of services) {
         await page.goto(paths.settings(one));
-        await settings.field('Inherits from').fill(shared);
+        await settings.fill('Inherits from', shared);
         await settings.unsaved.getByRole('button', { name: 'Save' }).click();
         await expect(settings.unsaved).toBeHidden();
         await page.goto(paths.namespace(one));

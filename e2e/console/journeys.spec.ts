@@ -106,7 +106,7 @@ test('the service page restricts a key, adds an environment, masks a proposed se
   await page.getByRole('menuitem', { name: 'Restrict' }).click();
   const settings = new SettingsPage(page);
   await expect(settings.field('Restricted keys')).toBeFocused();
-  await expect(page.getByRole('main')).toContainText('dsn matches 2 entries');
+  await expect(page.getByRole('main')).toContainText('dsn matches 2 keys');
   await settings.confirm('lose access to dsn');
   await api.client.policies.delete(namespace);
 
@@ -172,12 +172,12 @@ test('the grid gives an environment the plan that is saved with it, and a second
   ] as const)
     await api.client.policies.put(path, { review: { approvals } }, { confirm: true });
   const settings = new SettingsPage(await as('admin', { at: paths.settings(namespace) }));
-  await settings.field('Bake time per stage').fill('7m');
+  await settings.fill('Bake time per stage', '7m');
   await settings.field('Rollout required in prod').check();
   await settings.field('Approval in prod').uncheck();
   await settings.field('Approval in prod').check();
-  await settings.field('Secret keys').fill('nothing');
-  await settings.confirm('matches no entry');
+  await settings.fill('Secret keys', 'nothing');
+  await settings.confirm('matches no key');
   const { own } = (await api.client.policies.get(prod, { consistency: 'linearizable' })).data;
   expect(own?.policy).toEqual({ review: { approvals: 2 }, rollout: { required: true, bake: '7m' } });
   for (const path of [prod, namespace]) await api.client.policies.delete(path);

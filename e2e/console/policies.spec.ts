@@ -24,18 +24,19 @@ test(
     const restricted = async (): Promise<unknown> =>
       (await api.client.policies.get(namespace, { consistency: 'linearizable' })).data.own?.policy?.restricted;
     await settings.open();
-    await settings.field('Restricted keys').fill('db/password, payments/api-key\n*token*');
-    await expect(page.getByRole('main')).toContainText(`payments/api-key matches 1 entry: ${namespace}/prod payments/api-key`);
-    await settings.confirm('restricted *token* matches no entry');
+    await settings.fill('Restricted keys', 'db/password, payments/api-key\n*token*');
+    await expect(page.getByRole('main')).toContainText(`payments/api-key matches 1 key: ${namespace}/prod payments/api-key`);
+    await settings.confirm('restricted *token* matches no key');
     expect(await restricted()).toEqual(['db/password', 'payments/api-key', '*token*']);
 
-    await settings.field('Restricted keys').fill('payments/api-key');
-    await expect(settings.unsaved).toContainText(`1 entry becomes readable without the reveal permission: ${namespace}/prod db/password`);
+    await settings.fill('Restricted keys', 'payments/api-key');
+    await expect(settings.unsaved).toContainText(`1 key becomes readable without the reveal permission: ${namespace}/prod db/password`);
     expect(await restricted()).toHaveLength(3);
   },
 );
 
 test('Settings shows inherited rules with their source, and exempts one environment from approval', async ({ as, api, namespace }) => {
+  await api.fill(`${namespace}/web/qa`, { pool: 1 });
   const policy = { review: { approvals: 2 }, restricted: ['db/password'], schemas: [{ keys: 'pool', schema: { maximum: 10 } }] };
   await api.client.policies.put(namespace, policy, { confirm: true });
   const page = await as('admin', { at: `${paths.service(`${namespace}/prod`)}?settings=1` });
@@ -43,11 +44,14 @@ test('Settings shows inherited rules with their source, and exempts one environm
   const inherited = page.getByRole('region', { name: `Inherited from ${namespace}` });
   await expect(inherited).toContainText(/2 approvals[^]*Restricted keysdb\/password/);
   await expect(page.getByRole('main')).toContainText(`Already required by ${namespace}`);
-  await expect(settings.field('Approval in prod')).toBeChecked();
-  await expect(settings.field('Approval in prod')).toBeDisabled();
+  await page.goto(paths.settings(`${namespace}/web`));
+  await expect(settings.field('Approval in all environments')).toBeEnabled();
+  await expect(settings.field('Approval in qa')).toBeChecked();
+  await expect(settings.field('Approval in qa')).toBeDisabled();
   await inherited.getByRole('link').click();
-  await expect(settings.field('Require approval')).toBeChecked();
+  await expect(settings.field('Approval in all environments')).toBeChecked();
 
+  await expect(settings.field('Approval in prod')).toBeChecked();
   await settings.field('Approval in prod').press('Space');
   await settings.confirm(`changes in ${namespace}/prod no longer need review`);
   await page.goto(paths.settings(`${namespace}/prod`));
@@ -78,12 +82,13 @@ test.describe('with mistakes', () => {
   test('unsaved settings survive a reload and a concurrent change, and errors stand at their field', async ({ as, api, namespace }) => {
     const page = await as('admin', { at: paths.settings(namespace) });
     const settings = new SettingsPage(page);
-    await settings.field('Stages').fill('50%, 100%');
-    await settings.field('Label').fill('mine');
-    await settings.field('Bake time per stage').fill('soon');
+    await settings.fill('Stages', '50%, 100%');
+    await settings.fill('Label', 'mine');
+    await settings.fill('Bake time per stage', 'soon');
     await page.reload();
+    await expect(settings.field('Label')).toBeVisible();
     await expect(settings.field('Bake time per stage')).toHaveAccessibleDescription(/from 1s to 6h/);
-    await settings.field('Bake time per stage').fill('1m');
+    await settings.fill('Bake time per stage', '1m');
     await api.client.policies.put(namespace, { label: 'theirs', required: ['pool'], rollout: { timeout: '9m' } });
     await expect(settings.unsaved).toContainText('It is now: theirs');
     await expectAccessible(page);

@@ -32,8 +32,8 @@ test(
     const ben = await invited(api, await as('viewer'), 'editor', namespace);
     const settings = new SettingsPage(ana.page);
     await settings.open();
-    await settings.field('Require approval').check();
-    await settings.field('Exempt paths').fill('dev');
+    await settings.field('Approval in all environments').check();
+    await settings.fill('Exempt paths', 'dev');
     await settings.confirm(/\d+ users could approve/);
     await ana.page.goBack();
     await publishAndRevert(ana, ben, async () => (await api.entry(`${namespace}/prod`, 'pool')).value);
@@ -102,6 +102,7 @@ test(
     await expect(service.cell('pool in prod')).toBeVisible();
     const settings = new SettingsPage(page);
     await settings.open();
+    await page.locator('summary', { hasText: 'Schemas' }).click();
     const rule = page.getByRole('group', { name: /^Schema \d/ }).last();
     const add = async (key: string): Promise<void> => {
       await page.getByRole('button', { name: 'Add schema' }).click();

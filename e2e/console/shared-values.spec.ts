@@ -152,6 +152,7 @@ test('a rename that would break a link is refused before anything is created', a
   await config.dialog.getByLabel('New path').fill(`${namespace}/store`);
   await config.dialog.getByRole('button', { name: /^Rename/ }).click();
   await expect(config.dialog).toContainText(`is not shared with ${namespace}/store`);
+  await expect(config.dialog).toContainText('add it under “Shared with”');
   await expect(api.client.namespaces.get(`${namespace}/store`, { consistency: 'linearizable' })).rejects.toMatchObject({ status: 404 });
 });
 
@@ -160,7 +161,7 @@ test('Settings shows the values that an unlinked consumer loses, and asks a prot
   await api.fill(source, Object.fromEntries(Array.from({ length: 8 }, (_, at) => [`token${at}`, 'Marker'])));
   const page = await as('admin', { at: paths.settings(prod) });
   const settings = new SettingsPage(page);
-  await settings.field('Inherits from').fill('');
+  await settings.fill('Inherits from', '');
   await expect(settings.unsaved.getByRole('button', { name: 'Confirm and save' })).toBeDisabled();
   await expect(settings.unsaved).not.toContainText('Marker');
   await settings.unsaved.getByLabel('Type its name to confirm').fill(prod);
@@ -173,6 +174,7 @@ test('Settings says where a source has to become stricter', async ({ as, api, na
   await page.getByRole('checkbox', { name: 'Approval in prod' }).check();
   const link = new SettingsPage(page).unsaved.getByRole('link', { name: `Require 1 approval in ${source} first` });
   await expect(link).toHaveAttribute('href', paths.settings(source));
+  await expect(new SettingsPage(page).unsaved).not.toContainText('would not');
 });
 
 test('the administrator of a source cuts a link by typing its name, under review with a reason', async ({ as, api, namespace }) => {
@@ -181,7 +183,7 @@ test('the administrator of a source cuts a link by typing its name, under review
   await api.client.policies.put(prod, { inherits: [source], required: ['broker'], review: { approvals: 1 } }, { confirm: true });
   const page = await as('admin', { at: paths.settings(`${namespace}/shared`) });
   const settings = new SettingsPage(page);
-  await settings.field('prod shared with').fill('');
+  await settings.fill('prod shared with', '');
   await expect(settings.unsaved).toContainText(`${source} is unlinked from ${prod}`);
   await settings.unsaved.getByLabel('Reason for the emergency change').fill('Leaked');
   await expect(settings.unsaved.getByRole('button', { name: 'Confirm and save' })).toBeDisabled();

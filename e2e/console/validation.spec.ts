@@ -11,7 +11,7 @@ test('required keys are set in the settings, marked where they are missing, and 
   const { dialog } = new ServicePage(page);
   const settings = new SettingsPage(page);
   await settings.open();
-  await settings.field('Required keys').fill('PORT\nHOST');
+  await settings.fill('Required keys', 'PORT\nHOST');
   await settings.confirm(`the required key PORT is missing in ${namespace}/prod`);
   await page.goBack();
   await expect(page.getByRole('table').getByText('Missing, required')).toHaveCount(3);

@@ -73,7 +73,7 @@ test('Settings, access and webhooks show what their node has not applied', async
 
   await new Shell(page).open(paths.settings(namespace));
   for (const label of ['first', 'second']) {
-    await settings.field('Label').fill(label);
+    await settings.fill('Label', label);
     await settings.unsaved.getByRole('button', { name: 'Save' }).click();
     await expect(settings.unsaved).toBeHidden();
     await expect(settings.field('Label')).toHaveValue(label);
@@ -152,7 +152,7 @@ test('Settings of several paths say which are saved, and keep the others', async
   for (const name of ['dev', 'prod']) await api.fill(`${namespace}/${name}`, { pool: 20 });
   const page = await as('admin', { at: paths.settings(namespace) });
   const settings = new SettingsPage(page);
-  await settings.field('Label').fill('shop');
+  await settings.fill('Label', 'shop');
   await page.getByRole('checkbox', { name: /approval.*prod/i }).check();
   const heal = await onWrites(page, /\/prod/, refuse);
   await settings.unsaved.getByRole('button', { name: 'Confirm and save' }).click();

@@ -20,7 +20,7 @@ test('tells the truth about a save without a quorum, keeps the text, and saves i
   await entry.open(namespace, 'limit');
   await entry.replaceValue('new');
   const settings = new SettingsPage(await as('admin', { at: paths.settings(namespace) }));
-  await settings.field('Label').fill('kept');
+  await settings.fill('Label', 'kept');
   const operations = [{ op: 'put', key: 'pool', value: '1' } as const];
   const { data: proposed } = await api.client.changeRequests.create(namespace, { title: 'Add a pool', operations });
   const request = await as('admin', { at: paths.request(proposed) });

@@ -17,7 +17,14 @@ export class SettingsPage {
     return this.page.getByLabel(name, { exact: true });
   }
 
-  /** Opens it from the page of a service. */
+  /** Fills a field, after opening its section if that is collapsed. */
+  async fill(name: string, text: string): Promise<void> {
+    const section = this.page.locator('details', { has: this.field(name) });
+    if ((await section.getAttribute('open')) === null) await section.locator('summary').click();
+    await this.field(name).fill(text);
+  }
+
+  /** Opens it from the page of a service or namespace. */
   async open(): Promise<void> {
     await this.page.getByRole('link', { name: 'Settings', exact: true }).click();
   }

@@ -29,6 +29,7 @@ import type { AnswerMeta } from '../../../lib/client/types.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { Policy } from '../../../lib/contract/schemas/policies.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
+import { inSettingsTerms } from '../../policies/strings.ts';
 
 const IS_SOURCE = 'Other namespaces inherit from this one, so it cannot be renamed. Duplicate it, and link them to the copy.';
 const UNDER_REVIEW = 'A namespace cannot be renamed from or to a path that requires approval or rollouts. Duplicate it instead.';
@@ -148,7 +149,8 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
 /** A refused link must not leave an empty namespace. With `strict-namespaces`, that the target is absent is the last objection. */
 async function validateLinks(reader: Reader, target: string, update: (policy: Policy) => Policy): Promise<void> {
   await updatePolicy(reader, target, update, { dryRun: true }).catch((error: unknown) => {
-    if (!isConfmanError(error, 'link-conflict') || !error.message.includes(`no namespace ${target}:`)) throw error;
+    if (!isConfmanError(error, 'link-conflict')) throw error;
+    if (!error.message.includes(`no namespace ${target}:`)) throw new Error(inSettingsTerms(error.message), { cause: error });
   });
 }
 

@@ -7,6 +7,7 @@ import { keys } from '../../shell/queries/keys.ts';
 import { refreshAfterWrite } from '../review/submit.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
+import { inSettingsTerms } from '../../policies/strings.ts';
 
 /** State of a mutation. */
 export interface MutationState<T> {
@@ -48,7 +49,7 @@ export function useDeleteNamespace(namespace: string, onDone: () => void): Mutat
       void queries.invalidateQueries({ queryKey: keys.namespaces() });
     },
   });
-  return { pending: mutation.isPending, error: mutation.error?.message ?? null, run: () => mutation.mutate() };
+  return { pending: mutation.isPending, error: mutation.error && inSettingsTerms(mutation.error.message), run: () => mutation.mutate() };
 }
 
 /** Exports entries of a namespace with their values to a file. */

@@ -1,0 +1,66 @@
+import { paths } from '../../components/shell/paths.ts';
+import { ConfigPages } from '../pages/config-pages.ts';
+import { SettingsPage } from '../pages/settings-page.ts';
+import { expect, expectAccessible, test } from '../support/fixtures.ts';
+
+test.beforeEach(async ({ api, namespace }) => {
+  for (const name of ['dev', 'prod']) await api.fill(`${namespace}/${name}`, { pool: 5 });
+  await api.client.policies.put(namespace, { required: ['pool'], label: 'live', colour: 'red' });
+});
+
+test.afterEach(async ({ api, namespace }) => {
+  await api.client.policies.delete(namespace);
+});
+
+test('Settings sums up each section in a line, and has one control for each rule', async ({ as, namespace }) => {
+  const page = await as('admin', { at: paths.settings(namespace) });
+  const [settings, main] = [new SettingsPage(page), page.getByRole('main')];
+  await expect(main.locator('summary', { hasText: 'Required keys: pool' })).toBeVisible();
+  await expect(main.getByRole('textbox')).toHaveCount(0);
+  await expect(main.getByRole('checkbox')).toHaveCount(6);
+  await expect(main.getByRole('link', { name: `from ${namespace}` })).toHaveCount(0);
+  await settings.field('Approval in all environments').check();
+  await expect(settings.field('Approval in dev')).toBeChecked();
+  await settings.fill('Approvals', '2');
+  await expect(main.getByRole('row', { name: /^prod/ })).toContainText('2 approvals');
+  await expect(settings.field('Require approval')).toHaveCount(0);
+  await settings.unsaved.getByRole('button', { name: 'Discard' }).click();
+
+  await main.getByRole('link', { name: 'prod', exact: true }).click();
+  await expect(settings.field('Require approval')).toBeVisible();
+  await expect(main.getByRole('table')).toHaveCount(0);
+  await expectAccessible(page);
+});
+
+test('a service and its environments have the same header, and the same dialog for a new key', async ({ as, api, namespace }) => {
+  const page = await as('admin', { at: paths.service(namespace) });
+  const config = new ConfigPages(page);
+  await expect(config.inTree(`${namespace}/prod`)).toHaveText('prod');
+  await page.getByRole('button', { name: 'History' }).click();
+  await page.getByRole('menuitem', { name: 'prod' }).click();
+  await expect(page).toHaveURL(paths.changes(`${namespace}/prod`));
+  await expect(page.locator('[data-colour=red]:empty')).toHaveCount(0);
+  await new SettingsPage(page).open();
+  await expect(page).toHaveURL(paths.settings(`${namespace}/prod`));
+  await page.getByRole('link', { name: 'Keys', exact: true }).click();
+  await config.newKey.click();
+  await config.dialog.getByLabel('Key', { exact: true }).fill('port');
+  await config.dialog.getByLabel('Value in prod').fill('80');
+  await config.dialog.getByRole('button', { name: /^Save/ }).click();
+  await expect(page.getByText('2 keys', { exact: true })).toBeVisible();
+  expect(await api.entry(`${namespace}/prod`, 'port')).toMatchObject({ value: '80', type: 'number' });
+});
+
+test('both histories lead with the message, in two lines', async ({ as, api, namespace }) => {
+  const [prod, message] = [`${namespace}/prod`, 'Add capacity for the sale. '.repeat(5).trim()];
+  const operations = ['pool', 'a', 'b', 'c'].map((key) => ({ op: 'put' as const, key, value: '6' }));
+  await api.client.config.batch(prod, { operations, message });
+  const page = await as('viewer');
+  for (const address of [paths.changes(prod), paths.history(prod, 'pool')]) {
+    await page.goto(address);
+    const latest = page.getByRole('main').getByRole('listitem').first();
+    await expect(latest).toHaveText(/^Add capacity/);
+    expect((await latest.boundingBox())?.height).toBeLessThan(64);
+    await expect(page.getByRole('heading', { name: message })).toBeVisible();
+  }
+});
