@@ -57,7 +57,7 @@ test('says what an event is about', () => {
 });
 
 test('names actions, unknown ones too, and colours only what gives or takes', () => {
-  expect([actionText('config.restored'), actionText('shard.moved')]).toEqual(['Entry restored', 'shard.moved']);
+  expect([actionText('config.restored'), actionText('shard.moved')]).toEqual(['Key restored', 'shard.moved']);
   expect(['config.deleted', 'key.created', 'config.updated'].map(actionTone)).toEqual(['bad', 'ok', 'neutral']);
 });
 
@@ -69,9 +69,7 @@ test('names what may be meant by a part of a name', () => {
 });
 
 test('says which filters are on', () => {
-  expect(filterText({ search: 'limit', action: 'config.deleted', namespace: 'shop' })).toBe(
-    '“limit”, action Entry deleted, namespace shop',
-  );
+  expect(filterText({ search: 'limit', action: 'config.deleted', namespace: 'shop' })).toBe('“limit”, action Key deleted, namespace shop');
 });
 
 test('turns times of fields into instants and back', () => {

@@ -12,7 +12,7 @@ export interface EntryTabsProps {
 export function EntryTabs({ namespace, entryKey, current }: EntryTabsProps): ReactElement {
   return (
     <LinkTabs
-      label="Entry"
+      label="Key"
       className="-mb-3 border-b-0"
       tabs={[
         { href: paths.entry(namespace, entryKey), label: 'Value', current: current === 'value' },

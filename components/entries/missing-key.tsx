@@ -13,7 +13,7 @@ export function MissingKey({ namespace, entryKey }: { readonly namespace: string
   if (last?.deleted !== true)
     return (
       <>
-        {namespace} has no entry {entryKey}.
+        {namespace} has no key {entryKey}.
       </>
     );
   return (

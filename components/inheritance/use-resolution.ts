@@ -86,7 +86,7 @@ export function useResolution(edits: readonly Edit[], others = NO_EDITS, enabled
         ? null
         : `The inherited values of ${joinTruncated(lacking, NAMED_MAX)} are not previewed${failure === undefined ? '' : `: ${failure}`}`,
     obstacle: isUnordered
-      ? `${unmet?.key ?? 'A key'} could be absent in between. Save in two steps: first only the new entries, then the other changes.`
+      ? `${unmet?.key ?? 'A key'} could be absent in between. Save in two steps: first only the new keys, then the other changes.`
       : null,
   };
 }

@@ -36,7 +36,7 @@ export function useSchemaHelp(path: string): SchemaHelp {
       names.map((namespace) => ({ namespace, key })),
     );
     const entry = entries.filter((each) => each !== null).findLast((each) => each.restricted !== true);
-    if (entry === undefined) throw new Error(`There is no entry ${key} here to derive a schema from`);
+    if (entry === undefined) throw new Error(`There is no key ${key} here to derive a schema from`);
     const { type, value = '' } = entry;
     if (type === 'text') return value;
     return (type === 'yaml' ? (await import('yaml')).parse(value, { merge: true }) : JSON.parse(value)) as unknown;

@@ -37,7 +37,7 @@ test('has pages that everybody can use, at a desk and on a phone', async ({ as, 
   await expectUsableEverywhere(page);
 
   await entry.open(namespace, 'missing');
-  await expect(page.getByRole('heading', { name: 'Entry not found' })).toBeVisible();
+  await expect(page.getByRole('heading', { name: 'Key not found' })).toBeVisible();
   await expectUsableEverywhere(page);
 
   await page.goto('/no/such/page');

@@ -38,7 +38,7 @@ test('has pages of what happened that everybody can use, at a desk and on a phon
   const audit = new AuditPage(page);
   await expect(audit.events.first()).toBeVisible();
   await expectNothingMoved(page);
-  await audit.event(/^Entry changed/).click();
+  await audit.event(/^Key changed/).click();
   await expect(audit.table.locator('.cm-content').first()).toBeVisible();
   await expectUsableEverywhere(page, undefined, audit.table);
 

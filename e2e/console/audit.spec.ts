@@ -19,10 +19,10 @@ test(
     await expectNothingMoved(page);
     await expect(audit.filters).toContainText('1');
 
-    await audit.event(/^Entry changed .* limits/).click();
+    await audit.event(/^Key changed .* limits/).click();
     await expect(audit.table.getByRole('textbox', { name: 'Revision 1' })).toHaveText('max = 1');
     await expect(audit.table.getByRole('textbox', { name: 'Revision 2' })).toHaveText('max = 2');
-    await audit.event(/^Entry changed .* limits/).click();
+    await audit.event(/^Key changed .* limits/).click();
 
     await page.keyboard.press('Escape');
     await audit.search.fill('DOUBLED');
@@ -38,9 +38,9 @@ test(
     await expect(audit.search).toHaveValue('');
     await expect(page).toHaveURL(/\/audit$/);
 
-    await page.getByRole('combobox', { name: 'Action' }).selectOption('Entry deleted');
+    await page.getByRole('combobox', { name: 'Action' }).selectOption('Key deleted');
     await expect(page).toHaveURL(/action=config.deleted/);
-    await expect(audit.event(/^Entry deleted .* other/).first()).toBeVisible();
+    await expect(audit.event(/^Key deleted .* other/).first()).toBeVisible();
   },
 );
 

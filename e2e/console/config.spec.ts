@@ -47,10 +47,10 @@ test('browses, filters and sorts many entries', async ({ as, api, namespace }) =
   const page = await as('viewer');
   const config = new ConfigPages(page);
   await config.open(namespace);
-  await expect(page.getByText('250 entries', { exact: true })).toBeVisible();
+  await expect(page.getByText('250 keys', { exact: true })).toBeVisible();
 
   await config.filter.fill('key-24');
-  await expect(page.getByText('11 of 250 entries')).toBeVisible();
+  await expect(page.getByText('11 of 250 keys')).toBeVisible();
   await config.filter.fill('no such key');
   await expect(page.getByText('No key matches')).toBeVisible();
   await page.getByRole('button', { name: 'Clear the filter' }).click();
@@ -144,7 +144,7 @@ test('lets a viewer read, and says why no more', async ({ as, api, namespace }) 
   const entry = new EntryPage(page);
   await entry.open(namespace, 'greeting');
   await expect(entry.editor).toHaveText('hello');
-  await expect(page.getByText('As a viewer, you can read this entry')).toBeVisible();
+  await expect(page.getByText('As a viewer, you can read this key')).toBeVisible();
   await expect(entry.reviewButton).toHaveCount(0);
 });
 
@@ -153,8 +153,8 @@ test('says what is not there, and offers to create it', async ({ as, api, namesp
   const page = await as('editor');
   const entry = new EntryPage(page);
   await entry.open(namespace, 'not/here');
-  await expect(page.getByRole('heading', { name: 'Entry not found' })).toBeVisible();
-  await page.getByRole('link', { name: 'Create entry' }).click();
+  await expect(page.getByRole('heading', { name: 'Key not found' })).toBeVisible();
+  await page.getByRole('link', { name: 'Create key' }).click();
   await expect(entry.key).toHaveValue('not/here');
 });
 
@@ -178,12 +178,12 @@ test('selects what is clicked right after typing into the filter, while the addr
   const page = await as('editor', { closed: true });
   const config = new ConfigPages(page);
   await config.open(namespace);
-  await expect(page.getByText('2 entries', { exact: true })).toBeVisible();
+  await expect(page.getByText('2 keys', { exact: true })).toBeVisible();
   // The address is written after a pause, which does not end while the clock stands still.
   await page.clock.install();
   await page.clock.pauseAt(Date.now() + 1_000);
   await config.filter.fill('on');
-  await expect(page.getByText('1 of 2 entries')).toBeVisible();
+  await expect(page.getByText('1 of 2 keys')).toBeVisible();
   expect(new URL(page.url()).search).toBe('');
   await page.getByRole('checkbox', { name: 'Select all shown' }).check();
   await expect(page.getByText('1 selected')).toBeVisible();

@@ -17,7 +17,7 @@ test('merges two people who edit the same entry in different places', async ({ a
   await second.reviewAndSave('Looking for the leak');
   await expect(second.committed).toBeVisible();
 
-  await expect(first.page.getByText(/^While you were editing, \S+ changed this entry/)).toBeVisible();
+  await expect(first.page.getByText(/^While you were editing, \S+ changed this key/)).toBeVisible();
   await first.page.getByRole('button', { name: 'Compare and merge' }).click();
   await expect(first.review).toContainText('The changes do not overlap');
   await expect(first.review).toContainText('“Looking for the leak”');
@@ -43,7 +43,7 @@ test('lets each place that both have changed be chosen, and the result be edited
     value: base.replace('"max": 10', '"max": 30').replace('"region": "eu"', '"region": "ap"'),
     type: 'json',
   });
-  await expect(page.getByText(/^While you were editing, \S+ changed this entry/)).toBeVisible();
+  await expect(page.getByText(/^While you were editing, \S+ changed this key/)).toBeVisible();
   // The shortcut leads to the merge as well.
   await entry.editor.click();
   await page.keyboard.press('ControlOrMeta+s');
@@ -113,10 +113,10 @@ test('creates an entry again that was deleted while it was edited', async ({ as,
   await entry.open(namespace, 'shared');
   await entry.replaceValue('mine');
   await api.client.config.delete(namespace, 'shared');
-  await expect(page.getByText('This entry has been deleted')).toBeVisible();
+  await expect(page.getByText('This key has been deleted')).toBeVisible();
   await expect(entry.editor).toHaveText('mine');
   await entry.reviewAndSave();
-  await expect(entry.review).toContainText('This entry was deleted before you saved');
+  await expect(entry.review).toContainText('This key was deleted before you saved');
   await expectAccessible(page, 'dialog');
   await entry.review.getByRole('button', { name: 'Recreate with my text' }).click();
   await expect(entry.committed).toBeVisible();

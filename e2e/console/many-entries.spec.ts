@@ -14,7 +14,7 @@ test('imports a thousand files, browses, searches and edits them', async ({ as, 
   await config.open(namespace);
   await page.getByRole('button', { name: 'Import', exact: true }).click();
   await config.dialog.locator('input[webkitdirectory]').setInputFiles(writeSampleFiles(test.info().outputPath('configs')));
-  const submit = config.dialog.getByRole('button', { name: /^Import [\d,]+ entries/ });
+  const submit = config.dialog.getByRole('button', { name: /^Import [\d,]+ keys/ });
   await expect(submit).toBeEnabled({ timeout: 60_000 });
   const planned = Number((/[\d,]+/.exec((await submit.textContent()) ?? '')?.[0] ?? '').replace(',', ''));
   expect(planned).toBeGreaterThan(1000);
@@ -22,7 +22,7 @@ test('imports a thousand files, browses, searches and edits them', async ({ as, 
   await submit.click();
   await expect(config.dialog).toHaveCount(0, { timeout: 90_000 });
 
-  await expect(page.getByText(`${planned.toLocaleString('en')} entries`, { exact: true })).toBeVisible();
+  await expect(page.getByText(`${planned.toLocaleString('en')} keys`, { exact: true })).toBeVisible();
   await config.filter.fill('actionlint');
   await expect(config.table.getByRole('row').nth(1)).toContainText('actionlint');
   await config.filter.fill('no such key anywhere');
@@ -75,7 +75,7 @@ test('imports one profile of Spring, and the extensions of PHP', async ({ as, ap
   await expectAccessible(config.dialog.page(), 'dialog');
   await config.dialog.getByRole('combobox', { name: 'Dialect' }).selectOption('php');
   await expect(preview).toContainText('Invalid 0');
-  await config.dialog.getByRole('button', { name: 'Import 1 entry' }).click();
+  await config.dialog.getByRole('button', { name: 'Import 1 key' }).click();
   await expect(config.dialog).toHaveCount(0);
   expect(JSON.parse((await api.entry(namespace, 'PHP/extension')).value ?? '')).toEqual(['curl', 'gd']);
 });
@@ -96,7 +96,7 @@ test('says what an import would change before it does, and exports what comes ba
   const preview = config.dialog.getByRole('region', { name: 'Preview' });
   for (const said of ['New 1', 'Changed 1', 'Unchanged 1', 'Invalid 1']) await expect(preview).toContainText(said);
   await config.dialog.getByRole('checkbox', { name: /^Overwrite/ }).uncheck();
-  await config.dialog.getByRole('button', { name: 'Import 1 entry' }).click();
+  await config.dialog.getByRole('button', { name: 'Import 1 key' }).click();
   await expect(config.dialog).toHaveCount(0);
   expect((await api.entry(namespace, 'limit')).value).toBe('10');
 
@@ -115,7 +115,7 @@ test('says what an import would change before it does, and exports what comes ba
   await config.choose('Import');
   await config.dialog.getByRole('textbox', { name: /^Document/ }).fill(content);
   for (const said of ['New 1', 'Changed 1', 'Unchanged 1']) await expect(preview).toContainText(said);
-  await config.dialog.getByRole('button', { name: 'Import 2 entries' }).click();
+  await config.dialog.getByRole('button', { name: 'Import 2 keys' }).click();
   await expect(config.dialog).toHaveCount(0);
   expect(await api.entry(namespace, 'limit')).toMatchObject({ value: '10', type: 'number' });
   expect(await api.entry(namespace, 'new')).toMatchObject({ value: 'true', type: 'boolean' });
@@ -146,16 +146,16 @@ test('copies, renames and deletes, one and many', async ({ as, api, namespace })
 
   await config.open(namespace);
   await config.filter.fill('key-1');
-  await expect(page.getByText('10 of 30 entries')).toBeVisible();
+  await expect(page.getByText('10 of 30 keys')).toBeVisible();
   await page.getByRole('checkbox', { name: 'Select all shown' }).check();
   await expect(page.getByText('10 selected')).toBeVisible();
   await page.getByRole('button', { name: 'Delete' }).click();
-  await expect(config.dialog).toContainText('Delete 10 entries?');
+  await expect(config.dialog).toContainText('Delete 10 keys?');
   await expectAccessible(page, 'dialog');
-  await config.dialog.getByRole('button', { name: 'Delete 10 entries' }).click();
+  await config.dialog.getByRole('button', { name: 'Delete 10 keys' }).click();
   await expect(config.dialog).toHaveCount(0);
   await config.filter.fill('');
-  await expect(page.getByText('20 entries', { exact: true })).toBeVisible();
+  await expect(page.getByText('20 keys', { exact: true })).toBeVisible();
 });
 
 test('edits and deletes a namespace, and says what goes with it', async ({ as, api, namespace }) => {
@@ -169,7 +169,7 @@ test('edits and deletes a namespace, and says what goes with it', async ({ as, a
   await expect(page.getByText('Owner: team-a')).toBeVisible();
 
   await config.choose('Delete namespace');
-  await expect(config.dialog).toContainText('This also deletes its 1 entry');
+  await expect(config.dialog).toContainText('This also deletes its 1 key');
   const submit = config.dialog.getByRole('button', { name: 'Delete namespace' });
   await expect(submit).toBeDisabled();
   await config.dialog.getByRole('textbox').fill(namespace);

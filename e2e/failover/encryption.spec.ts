@@ -90,7 +90,7 @@ test('a search in values shows its progress, and can be cancelled and continued'
   await page.route(searches, async (route) => (isHeld ? undefined : route.continue()));
   await Promise.all([page.waitForRequest(searches), page.goto(paths.search('needle'))]);
   const main = page.getByRole('main');
-  await expect(main).toContainText(/4,\d{3} of 8,75\d entries searched/);
+  await expect(main).toContainText(/4,\d{3} of 8,75\d keys searched/);
   await expectAccessible(page);
   await Promise.all([
     page.waitForEvent('requestfailed', (request) => searches.test(request.url())),

@@ -60,7 +60,7 @@ test('says what a restore has lost, shows what there is, and lets what was typed
   await expect(notice).toContainText(lost, LONG);
   await expect(page.getByText(`Saved as version ${lost}, but the cluster has been restored since`)).toBeVisible();
   await expect(entry.editor).toHaveText('typed, not saved');
-  await expect(page.getByText(/^While you were editing, \S+ changed this entry/)).toBeVisible(LONG);
+  await expect(page.getByText(/^While you were editing, \S+ changed this key/)).toBeVisible(LONG);
   await expectAccessible(page);
   await notice.getByRole('button', { name: 'Got it' }).click();
   await expect(notice).toHaveCount(0);

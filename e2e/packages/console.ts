@@ -17,7 +17,7 @@ export function consolePages(
     '/namespace/[...namespace]': [paths.namespace(namespace), key],
     '/entry/[...namespace]': [paths.entry(namespace, key), value],
     '/history/[...namespace]': [paths.history(namespace, key), value],
-    '/new/[...namespace]': [paths.newEntry(namespace), 'New entry'],
+    '/new/[...namespace]': [paths.newEntry(namespace), 'New key'],
     '/deleted/[...namespace]': [paths.deleted(namespace), 'Deleted'],
     '/service/[...namespace]': [paths.service(namespace), `<title>${namespace}`],
     '/text/[...namespace]': [paths.text(namespace), `Edit as text · ${namespace}`],

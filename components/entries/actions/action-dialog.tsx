@@ -99,14 +99,14 @@ function Import({ namespace, onClose }: Props): ReactElement {
       title="Import entries"
       split
       lead={`Into ${namespace}.`}
-      submit={`Import ${pluralize(edits.length, 'entry', 'entries')}`}
+      submit={`Import ${pluralize(edits.length, 'key', 'keys')}`}
       onClose={onClose}
     >
       <ImportSourceFields source={source} onSource={setSource} />
       <ImportPreview {...preview} />
       {changed === 0 ? null : (
         <CheckField checked={overwrite} onChange={setOverwrite}>
-          Overwrite {pluralize(changed, 'existing entry', 'existing entries')}
+          Overwrite {pluralize(changed, 'existing key', 'existing keys')}
         </CheckField>
       )}
     </Review>
@@ -121,7 +121,7 @@ function Export({
 }: Props & { readonly only: ReadonlySet<string> | null; readonly count: number }): ReactElement {
   const { pending, error, run } = useExport(namespace, only, (exported) => {
     onClose();
-    toast({ title: `${pluralize(exported, 'entry', 'entries')} exported` });
+    toast({ title: `${pluralize(exported, 'key', 'keys')} exported` });
   });
   return <ExportDialog namespace={namespace} count={count} pending={pending} error={error} onSubmit={run} onClose={onClose} />;
 }
@@ -143,7 +143,7 @@ function BulkDelete({ namespace, entries, onClose, onChanged }: Props & { readon
       title={deleteTitle(entries.map(({ key }) => key))}
       lead={DELETE_LEAD}
       submit={deleteLabel(entries.length)}
-      done={`${pluralize(edits.length, 'entry', 'entries')} deleted`}
+      done={`${pluralize(edits.length, 'key', 'keys')} deleted`}
       onDone={onChanged}
       onClose={onClose}
     >

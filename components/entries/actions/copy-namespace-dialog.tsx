@@ -183,7 +183,7 @@ async function deleteSource(reader: Reader, namespace: string): Promise<AnswerMe
 function renameTexts(from: string, to: string): Record<'title' | 'lead' | 'message' | 'submit' | 'done', string> {
   return {
     title: `Rename ${from}`,
-    lead: 'Moves the entries and settings. Clients, access rules and API keys that name the old path must be updated. Namespaces below it stay.',
+    lead: 'Moves the keys and settings. Clients, access rules and API keys that name the old path must be updated. Namespaces below it stay.',
     message: `Renamed namespace ${from} to ${to}`,
     submit: 'Rename',
     done: `Renamed to ${to}`,
@@ -193,7 +193,7 @@ function renameTexts(from: string, to: string): Record<'title' | 'lead' | 'messa
 function duplicateTexts(from: string, to: string, isLinked: boolean): Record<'title' | 'lead' | 'message' | 'submit' | 'done', string> {
   return {
     title: `Duplicate ${from}`,
-    lead: `Copies every entry into a new namespace.${isLinked ? ' The copy inherits nothing.' : ''}`,
+    lead: `Copies every key into a new namespace.${isLinked ? ' The copy inherits nothing.' : ''}`,
     message: `Duplicated from ${from}`,
     submit: 'Duplicate',
     done: `${to} created`,

@@ -23,7 +23,7 @@ export function DeleteNamespaceDialog({ about, pending, error, onSubmit, onClose
     <FormDialog
       where={<ChangesIn namespace={about.namespace} />}
       title={`Delete ${about.namespace}?`}
-      description={`${deletedEntriesText(about.entries)} You can restore entries from their history.`}
+      description={`${deletedEntriesText(about.entries)} You can restore keys from their history.`}
       submit="Delete namespace"
       danger
       disabled={typed.trim() !== about.namespace}
@@ -38,5 +38,5 @@ export function DeleteNamespaceDialog({ about, pending, error, onSubmit, onClose
 }
 
 function deletedEntriesText(n: number): string {
-  return n === 0 ? 'It has no entries.' : `This also deletes its ${pluralize(n, 'entry', 'entries')}. Services will no longer find them.`;
+  return n === 0 ? 'It has no keys.' : `This also deletes its ${pluralize(n, 'key', 'keys')}. Services will no longer find them.`;
 }

@@ -9,9 +9,9 @@ export const UNMASKED_WARNING = 'This secret will not be masked under its new na
 export const NAMESPACE_EXISTS = 'A namespace with this path already exists.';
 
 export function deleteTitle(keys: readonly string[]): string {
-  return `Delete ${keys.length === 1 ? keys[0] : pluralize(keys.length, 'entry', 'entries')}?`;
+  return `Delete ${keys.length === 1 ? keys[0] : pluralize(keys.length, 'key', 'keys')}?`;
 }
 
 export function deleteLabel(n: number): string {
-  return n === 1 ? 'Delete' : `Delete ${formatNumber(n)} entries`;
+  return n === 1 ? 'Delete' : `Delete ${formatNumber(n)} keys`;
 }

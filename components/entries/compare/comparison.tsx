@@ -180,7 +180,7 @@ function Summary({ rows, chosen }: { readonly rows: readonly ComparedRow[]; read
     <output className="tnum text-xs text-ink-faint">
       {differencesText(rows.filter(isDifference).length)}
       {own === 0 ? null : ` · ${formatNumber(own)} environment-specific`}
-      {` · ${pluralize(rows.length, 'entry', 'entries')}`}
+      {` · ${pluralize(rows.length, 'key', 'keys')}`}
       {inherited === 0 ? null : (
         <span title="Select all skips values that either side inherits.">{` · ${formatNumber(inherited)} inherited, not selected`}</span>
       )}

@@ -127,7 +127,7 @@ function Side({
           </span>
           <span className="flex gap-2">
             <Link href={paths.entry(namespace, entryKey)} className={buttonStyle({ size: 'sm' })}>
-              Open entry
+              Open key
             </Link>
             {side.origin === undefined ? (
               <Link href={paths.history(namespace, entryKey)} className={buttonStyle({ size: 'sm', look: 'quiet' })}>

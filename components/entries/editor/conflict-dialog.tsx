@@ -71,7 +71,7 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
       size="wide"
       losesInput={!merge.byHand && merge.choices.some((choice) => choice !== null)}
       keepsInput
-      title={props.title ?? (draft.base === null ? 'An entry with this key already exists' : 'Somebody else has saved this entry')}
+      title={props.title ?? (draft.base === null ? 'This key already exists' : 'Somebody else has saved this key')}
       description={
         <>
           {theirs.updatedBy} saved this entry <Ago time={theirs.updatedAt} />
@@ -161,8 +161,8 @@ function GoneDialog({ namespace, draft, message, onMessage, onClose, onSave, onT
       }}
       where={<ChangesIn namespace={namespace} />}
       initialFocus={again}
-      title="This entry was deleted before you saved"
-      description="Nothing was saved, and your text is safe. Recreate the entry with your text, keep editing, or discard it."
+      title="This key was deleted before you saved"
+      description="Nothing was saved, and your text is safe. Recreate the key with your text, keep editing, or discard it."
     >
       <DialogBody className="flex flex-col gap-4">
         <MessageField value={message} onChange={onMessage} />

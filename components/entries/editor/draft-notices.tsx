@@ -60,7 +60,7 @@ export function DraftNotices({
       {readOnly ? (
         <Notice
           look="info"
-          title={isNew ? 'You do not have permission to create entries here.' : 'As a viewer, you can read this entry but not change it.'}
+          title={isNew ? 'You do not have permission to create keys here.' : 'As a viewer, you can read this key but not change it.'}
         />
       ) : null}
       {restored ? (
@@ -93,7 +93,7 @@ export function DraftNotices({
           live="polite"
           title={
             <>
-              While you were editing, {entry.updatedBy} changed this entry <Ago time={entry.updatedAt} />
+              While you were editing, {entry.updatedBy} changed this key <Ago time={entry.updatedAt} />
             </>
           }
           actions={
@@ -111,8 +111,8 @@ export function DraftNotices({
         </Notice>
       )}
       {gone ? (
-        <Notice look="warn" live="polite" title="This entry has been deleted">
-          {readOnly ? null : 'You still see its last value below. If you save it, the entry is created again.'}
+        <Notice look="warn" live="polite" title="This key has been deleted">
+          {readOnly ? null : 'You still see its last value below. If you save it, the key is created again.'}
         </Notice>
       ) : null}
       {since === null || entry === null ? null : <ChangedNotice seen={since} entry={entry} onSeen={onSeen} />}
@@ -184,7 +184,7 @@ function ChangedNotice({ seen, entry, onSeen }: ChangedNoticeProps): ReactElemen
         live="polite"
         title={
           <>
-            {updatedBy} changed this entry <Ago time={updatedAt} />
+            {updatedBy} changed this key <Ago time={updatedAt} />
           </>
         }
         actions={

@@ -106,7 +106,7 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
     <Suspense>
       {merging === null && open === 'review' ? (
         <ReviewDialog
-          title={draft.base === null ? 'Review new entry' : 'Review changes'}
+          title={draft.base === null ? 'Review new key' : 'Review changes'}
           edits={edits}
           resolution={resolution}
           notices={failed ? <SaveFailure outcome={outcome} type={draft.type} role={session.role} onRetry={saveDraft} /> : null}

@@ -127,11 +127,11 @@ function WithoutEntry({ namespace, entryKey, writes }: Omit<EntryPageProps, 'fai
       ) : unknown.length > 0 ? (
         <div className="flex p-4">{troubled === undefined ? <EditorSkeleton /> : null}</div>
       ) : (
-        <EmptyState title="Entry not found" lead={<MissingKey namespace={namespace} entryKey={entryKey} />}>
+        <EmptyState title="Key not found" lead={<MissingKey namespace={namespace} entryKey={entryKey} />}>
           <div className="flex flex-wrap justify-center gap-2">
             {!writes ? null : (
               <Link href={paths.newEntry(namespace, entryKey)} className={buttonStyle({ look: 'primary' })}>
-                Create entry
+                Create key
               </Link>
             )}
             <Link href={paths.history(namespace, entryKey)} className={buttonStyle()}>

@@ -33,7 +33,7 @@ export function NewEntryPage({ namespace }: { readonly namespace: string }): Rea
   return (
     <>
       <Breadcrumbs namespace={namespace}>
-        <h1 className="text-base font-semibold">New entry</h1>
+        <h1 className="text-base font-semibold">New key</h1>
       </Breadcrumbs>
       <EntryEditor
         namespace={namespace}

@@ -71,9 +71,7 @@ export function ChangeView({ namespace, version, time, origin, isLatest, onResto
           {origin}
         </div>
         {event.action === 'namespace.deleted' ? (
-          <Button onClick={() => onRestore(new Date(Date.parse(event.time) - 1).toISOString())}>
-            Show the entries before the deletion
-          </Button>
+          <Button onClick={() => onRestore(new Date(Date.parse(event.time) - 1).toISOString())}>Show the keys before the deletion</Button>
         ) : isLatest ? null : (
           <Button onClick={() => onRestore(version)}>{writes ? 'Restore to this point' : 'Compare with now'}</Button>
         )}

@@ -68,7 +68,7 @@ export function HistoryPage({ namespace, entryKey, failure }: HistoryPageProps):
           loading={more.isLoading}
         />
       ) : state.failure?.code === 'entry-not-found' ? (
-        <EmptyState title="This entry has never existed" lead={`${namespace} has never had a key ${entryKey}.`} />
+        <EmptyState title="This key has never existed" lead={`${namespace} has never had a key ${entryKey}.`} />
       ) : (
         <div className="flex min-h-0 flex-1 flex-col gap-3 px-4 py-3 sm:py-4">
           <ReadNotices state={state} queryKey={options.queryKey} data={undefined} />

@@ -33,7 +33,7 @@ export function ExportDialog({ namespace, count, pending, error, onSubmit, onClo
   return (
     <FormDialog
       title="Export entries"
-      description={`${pluralize(count, 'entry', 'entries')} from ${namespace}, with values and types.${isLinked ? ' Inherited values are left out.' : ''}`}
+      description={`${pluralize(count, 'key', 'keys')} from ${namespace}, with values and types.${isLinked ? ' Inherited values are left out.' : ''}`}
       initialFocus={first}
       layout="flex flex-col gap-3"
       submit="Download"

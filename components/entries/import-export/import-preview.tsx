@@ -23,7 +23,7 @@ export interface ImportPreviewProps {
 /** Counts of an import, and the rows that it leaves out. The review lists the others. */
 export function ImportPreview({ plan, fault, notes = [], comparing }: ImportPreviewProps): ReactElement | null {
   if (fault !== null) return <Notice look="bad" live="assertive" title={fault} />;
-  if (plan === null) return comparing ? <output className="text-sm text-ink-soft">Comparing with existing entries</output> : null;
+  if (plan === null) return comparing ? <output className="text-sm text-ink-soft">Comparing with existing keys</output> : null;
   const refused = plan.filter(({ kind }) => kind === 'refused');
   return (
     <section aria-label="Preview" className="flex flex-col gap-2">
@@ -51,7 +51,7 @@ export function ImportPreview({ plan, fault, notes = [], comparing }: ImportPrev
         </Notice>
       )}
       {refused.length === 0 ? null : (
-        <Notice look="bad" title="These entries are invalid and will not be imported">
+        <Notice look="bad" title="These keys are invalid and will not be imported">
           <ul className="break-words">
             {refused.slice(0, SHOWN).map(({ key, reason }, at) => (
               <li key={at}>

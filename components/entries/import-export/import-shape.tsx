@@ -5,7 +5,7 @@ import { NativeSelect, TextInput } from '../../ui/field.tsx';
 import { CheckField } from '../../ui/form-fields.tsx';
 import type { ImportFormat } from './parse-import.ts';
 
-const LIST_LABELS = { label: 'Lists', none: 'One entry', index: 'hosts/0', brackets: 'hosts[0]' } as const;
+const LIST_LABELS = { label: 'Lists', none: 'One key', index: 'hosts/0', brackets: 'hosts[0]' } as const;
 
 const DIALECT_LABELS = { label: 'Dialect', none: 'Common syntax', python: 'Python', git: 'git', mysql: 'MySQL', php: 'PHP' } as const;
 

@@ -131,7 +131,7 @@ export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps
                 checked={source.kind === kind}
                 onChange={() => onSource({ ...source, kind, document: source.files[0]?.text ?? '' })}
               />
-              {kind === 'document' ? 'One entry per key in this file' : 'One entry per file'}
+              {kind === 'document' ? 'The keys in this file' : 'One key per file'}
             </label>
           ))}
         </fieldset>

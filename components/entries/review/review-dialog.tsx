@@ -235,9 +235,7 @@ function ReviewBody({
         )}
         <Effects resolution={resolution} />
         {split && groups.length === 0 ? (
-          <p className="grid flex-1 place-items-center rounded-md bg-sunken p-4 text-sm text-ink-soft">
-            New and changed entries appear here.
-          </p>
+          <p className="grid flex-1 place-items-center rounded-md bg-sunken p-4 text-sm text-ink-soft">New and changed keys appear here.</p>
         ) : null}
         {children}
       </div>

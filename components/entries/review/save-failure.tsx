@@ -77,7 +77,7 @@ function refusal(
     case 'storage-full':
       return {
         title: 'Not saved: storage is nearly full',
-        body: 'You can still read and delete entries. Your text is safe until there is space again.',
+        body: 'You can still read and delete keys. Your text is safe until there is space again.',
       };
     default:
       return { title: 'Not saved', body: message };

@@ -93,7 +93,7 @@ export function SearchPage({ query, where, failure }: SearchPageProps): ReactEle
       ) : (
         <div className="scroll-thin min-h-0 flex-1 overflow-auto">
           <output className="tnum block px-4 pt-3 pb-2 text-xs text-ink-faint">
-            {list.hasNextPage ? `First ${formatNumber(found.length)} results` : pluralize(found.length, 'entry', 'entries')}
+            {list.hasNextPage ? `First ${formatNumber(found.length)} results` : pluralize(found.length, 'key', 'keys')}
           </output>
           <SearchResults entries={found} query={query} />
           {more.load === null ? null : (

@@ -27,7 +27,7 @@ export function SearchProgress({ progress, isCancelled, onToggle }: SearchProgre
             className="h-1.5 w-48 overflow-hidden rounded-full bg-line [&::-moz-progress-bar]:bg-accent [&::-webkit-progress-bar]:bg-line [&::-webkit-progress-value]:bg-accent"
           />
           <span className="tnum text-ink-soft">
-            {formatNumber(progress.scanned)} of {pluralize(progress.total, 'entry', 'entries')} searched
+            {formatNumber(progress.scanned)} of {pluralize(progress.total, 'key', 'keys')} searched
           </span>
         </>
       )}

@@ -117,7 +117,7 @@ export function EntriesTable({
 
   return (
     <VirtualTable
-      label={`Entries of ${namespace}`}
+      label={`Keys of ${namespace}`}
       count={rows.length}
       windowed={windowed}
       scroller={scroller}

@@ -246,7 +246,7 @@ function Entries(props: EntriesProps): ReactElement | null {
 }
 
 function countText(shown: number, total: number): string {
-  return shown === total ? pluralize(total, 'entry', 'entries') : `${formatNumber(shown)} of ${pluralize(total, 'entry', 'entries')}`;
+  return shown === total ? pluralize(total, 'key', 'keys') : `${formatNumber(shown)} of ${pluralize(total, 'key', 'keys')}`;
 }
 
 /** Returns a function that loads the next page of a list. With `whole`, all pages are loaded, one after the other. */

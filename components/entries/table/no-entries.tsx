@@ -47,7 +47,7 @@ export function MissingNamespace({ namespace }: { readonly namespace: string }):
   return (
     <EmptyState
       title="Namespace not found"
-      lead={`${namespace} does not exist. It may have been deleted. Creating an entry in it creates the namespace, too.`}
+      lead={`${namespace} does not exist. It may have been deleted. Creating a key in it creates the namespace, too.`}
     >
       <Link href={paths.home} className={buttonStyle()}>
         Back to configuration

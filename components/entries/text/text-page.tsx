@@ -104,7 +104,7 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
     <>
       <div className="flex min-h-13 flex-wrap items-center gap-2 border-b px-4 py-2">
         <p className="min-w-56 flex-1 text-sm text-ink-soft">
-          Every entry as YAML. Remove a line to delete its key. Masked secrets stay unchanged.
+          Every key as YAML. Remove a line to delete its key. Masked secrets stay unchanged.
           {inherited.length === 0
             ? null
             : ` ${pluralize(inherited.length, 'inherited value is', 'inherited values are')} not listed: add a line to override one.`}
@@ -129,7 +129,7 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
         value={draft.value}
         type="yaml"
         readOnly={!writes}
-        label="Entries as text"
+        label="Keys as text"
         takesFocus
         onChange={(value) => act({ type: 'typed', value })}
         onFault={() => undefined}

@@ -3,7 +3,7 @@ import type { ReactElement } from 'react';
 import { namespaceOfSegments } from '@/components/shell/paths.ts';
 import { NewEntryPage } from '@/components/entries/editor/new-entry-page.tsx';
 
-export const metadata: Metadata = { title: 'New entry' };
+export const metadata: Metadata = { title: 'New key' };
 
 interface Props {
   readonly params: Promise<{ readonly namespace: readonly string[] }>;
