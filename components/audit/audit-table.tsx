@@ -8,7 +8,7 @@ import { Moment } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { cx } from '../ui/cx.ts';
 import { tableStyle } from '../ui/table.tsx';
-import { actionText, actionTone, actorText, targetText } from './describe.ts';
+import { eventText, actionTone, actorText, targetText } from './describe.ts';
 
 export interface AuditTableProps {
   readonly events: readonly AuditEvent[];
@@ -123,7 +123,7 @@ function Row({
   readonly open: boolean;
   readonly onToggle: () => void;
 }): ReactElement {
-  const action = actionText(event.action);
+  const action = eventText(event);
   const target = targetText(event);
   const described = useId();
   return (

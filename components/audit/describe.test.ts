@@ -1,6 +1,16 @@
 import { expect, test } from 'vitest';
 import type { AuditEvent } from '../../lib/contract/model.ts';
-import { actionText, actionTone, filterText, fromFieldTime, mergeEvents, namesLike, targetText, toFieldTime } from './describe.ts';
+import {
+  actionText,
+  eventText,
+  actionTone,
+  filterText,
+  fromFieldTime,
+  mergeEvents,
+  namesLike,
+  targetText,
+  toFieldTime,
+} from './describe.ts';
 
 function event(at: number, more: Partial<AuditEvent> = {}): AuditEvent {
   return {
@@ -77,4 +87,9 @@ test('turns times of fields into instants and back', () => {
   expect(toFieldTime('2026-03-01T12:00:07.000Z', true)).toBe('2026-03-01T12:00:07');
   expect(fromFieldTime(toFieldTime('2026-03-01T12:00:07.000Z', false), false)).toBe('2026-03-01T12:00:07.000Z');
   expect([fromFieldTime('', true), fromFieldTime('x', true), toFieldTime(undefined, true)]).toEqual([undefined, undefined, '']);
+});
+
+test('sharing is not called a weakened policy', () => {
+  const texts = ['Shared with */prod', ''].map((message) => eventText({ action: 'policy.weakened', message }));
+  expect(texts).toEqual(['Values shared', 'Policy weakened']);
 });

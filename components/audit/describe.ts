@@ -2,6 +2,7 @@ import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
 import type { AuditFilter } from './filter.ts';
 import { AUDIT_FIELDS } from './filter.ts';
 import type { Tone } from '../ui/badge.tsx';
+import { SHARING_HEADLINE } from '../../lib/contract/policy-text.ts';
 
 export const FILTER_LABELS = { action: 'Action', namespace: 'Namespace', key: 'Key', actor: 'Actor', from: 'From', to: 'To' } as const;
 
@@ -88,6 +89,11 @@ const ACTION_LABELS: Readonly<Record<string, string>> = {
 /** Returns the name of an action; its code if this console does not know it yet. */
 export function actionText(action: string): string {
   return ACTION_LABELS[action] ?? action;
+}
+
+/** Like `actionText`, but tells sharing from other changes that weaken a policy. */
+export function eventText({ action, message }: Pick<AuditEvent, 'action' | 'message'>): string {
+  return action === 'policy.weakened' && message.startsWith(SHARING_HEADLINE) ? 'Values shared' : actionText(action);
 }
 
 /** Returns the colour of an action: red for removing, green for adding, neutral for all others. */

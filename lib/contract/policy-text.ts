@@ -2,6 +2,9 @@
 import { joinTruncated } from '../kernel/truncate.ts';
 import type { PatternMatch, PolicyChange } from './schemas/policies.ts';
 
+/** Starts the message of a `policy.weakened` event that only shares a namespace. */
+export const SHARING_HEADLINE = 'Shared with ';
+
 type Matched = Pick<PatternMatch, 'count' | 'items'>;
 
 export function countText({ count }: Matched, complete: boolean): string {

@@ -220,3 +220,13 @@ test('a comparison has inherited values with their origin if it is asked to, and
     undefined,
   ]);
 });
+
+test('the audit log tells sharing from other weakenings, whatever the message says', async () => {
+  const { config, policies } = client();
+  await config.put('base', 'k', { value: 'v' });
+  const long = 'x'.repeat(MESSAGE_CHARS_MAX);
+  await policies.put('base', { protected: true, sharedWith: ['*/prod'], message: long }, { confirm: true });
+  await policies.put('base', { sharedWith: ['*/prod', 'qa'], message: 'Shared with qa' }, { confirm: true });
+  const events = await client().audit({ action: 'policy.weakened', namespace: 'base' }).all();
+  expect(events.map(({ message }) => message)).toEqual(['Policy weakened\nShared with qa', `Shared with */prod\n${long}`]);
+});

@@ -29,7 +29,7 @@ import { lintSchemas } from '../schemas/policy-schemas.ts';
 import { changeDocument, readDocument, requireDocuments } from '../../services/rules/documents.ts';
 import { effectOf } from './effect.ts';
 import { needsServices } from '../rollouts/policy.ts';
-import { type PolicyEdit, weakened } from './weakened.ts';
+import { type PolicyEdit, newlyShared, weakened } from './weakened.ts';
 import { cancelAutoPublish, releasedRequests } from './cancel-auto-publish.ts';
 import { requiredInForce } from '../../../lib/contract/required.ts';
 import { type Delegations, checkDelegations } from '../inheritance/delegation.ts';
@@ -39,6 +39,8 @@ import { type Relinked, createEnd, relink, requireConsent } from '../inheritance
 import { type Cut, cutLinks, describeCuts, planCuts } from '../inheritance/unshare.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
 import { requireMayChange } from '../restricted/policy.ts';
+import { SHARING_HEADLINE } from '../../../lib/contract/policy-text.ts';
+import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 
 const KIND = 'policy';
 
@@ -193,6 +195,13 @@ function judge(services: Services, call: Call, shortage: string | null, input: P
   return { path, before, after: content };
 }
 
+/** The first line of the audit message if sharing is all that a change weakens. The user's message cannot pass for that line. */
+function sharingHeadline({ before, after }: PolicyEdit, weakenings: number, given: string): string {
+  const shared = newlyShared(before, after);
+  if (weakenings > shared.length) return given.startsWith(SHARING_HEADLINE) ? 'Policy weakened' : '';
+  return shared.length === 0 ? '' : `${SHARING_HEADLINE}${joinTruncated(shared, 1)}`;
+}
+
 /** Changes or deletes the policy of a path. */
 export async function putPolicy(services: RolloutServices, call: WriteCall, input: PutPolicyInput): Promise<WriteResult<PolicyChange>> {
   const { path, body } = input;
@@ -220,8 +229,11 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
     stopped.push(...released);
     const content = body === null ? null : JSON.stringify(edit.after);
     const isEmergency = relinked.links?.emergency === true;
-    const weakens = isEmergency || delegations.weaker.length > 0 || weakened(path, edit.before, edit.after).length > 0;
-    const message = [isEmergency ? `Emergency: ${input.emergency}` : '', body?.message ?? ''].filter((part) => part !== '').join('\n');
+    const weakenings = Number(isEmergency) + delegations.weaker.length + weakened(path, edit.before, edit.after).length;
+    const weakens = weakenings > 0;
+    const given = body?.message ?? '';
+    const headline = isEmergency ? `Emergency: ${input.emergency}` : sharingHeadline(edit, weakenings, given);
+    const message = [headline, given].filter((part) => part !== '').join('\n');
     // Like a restriction, a link has to be known to a node before it serves what was written afterwards.
     return { content, message, weakens, restricts: restricts(body) || isLinking(body) || undefined };
   });

@@ -29,13 +29,18 @@ export function weakened(path: string, before: PolicyContent, after: PolicyConte
   weaker.push(...unmasked(before, after).map((pattern) => `${pattern} is no longer masked by the policy of ${where}`));
   const optional = (before.required ?? []).filter((key) => after.required?.includes(key) !== true);
   weaker.push(...optional.map((key) => `${key} is no longer required by the policy of ${where}`));
-  const opened = (after.sharedWith ?? []).filter((pattern) => !covers(before.sharedWith ?? [], pattern));
+  const opened = newlyShared(before, after);
   weaker.push(...opened.map((pattern) => `${where} is shared with ${pattern}, whose administrators can let their readers see its values`));
   const known = before.except ?? [];
   const lost = rulesOf(before).filter((rule) => rulesOf(after).includes(rule));
   const excepted = lost.length === 0 ? [] : (after.except ?? []).filter((one) => !known.some((exempt) => isWithin(one, exempt)));
   const hint = lost.length > 1 && lost.includes('review') ? '; review.except exempts a path from review alone' : '';
   return [...weaker, ...excepted.map((one) => `${one} is exempt from ${LIST.format(lost)} in the policy of ${where}${hint}`)];
+}
+
+/** Patterns of `sharedWith` that reach further than before. */
+export function newlyShared(before: PolicyContent, after: PolicyContent): readonly string[] {
+  return (after.sharedWith ?? []).filter((pattern) => !covers(before.sharedWith ?? [], pattern));
 }
 
 /** Secret patterns that a change removes, or newly exempts. */
