@@ -21,6 +21,8 @@ import { type PolicyDrafts, usePolicyDrafts } from './use-policy-drafts.ts';
 import { usePolicySave } from './use-policy-save.ts';
 import { PathHeader } from '../entries/path-header.tsx';
 import { focusField } from './section.tsx';
+import { VersionLine } from '../entries/version-line.tsx';
+import { policiesQuery } from '../policies/queries.ts';
 
 const ROWS_MAX = 50;
 
@@ -53,6 +55,7 @@ function useNamesAt(path: string): readonly string[] {
 /** The rules in force in the environments of a path, and the path's own policy. */
 export function SettingsPage({ path }: { readonly path: string }): ReactElement {
   const administers = useMay('admin', path);
+  const read = useQuery(policiesQuery(useConsole().reader)).data?.meta;
   const names = useNamesAt(path);
   const environments = environmentsOf(path, names);
   const drafts = usePolicyDrafts(path, administers);
@@ -93,6 +96,7 @@ export function SettingsPage({ path }: { readonly path: string }): ReactElement 
         </fieldset>
       </div>
       {drafts.edited.length === 0 ? null : <SaveBar drafts={drafts} saving={saving} />}
+      <VersionLine read={read} namespaces={[]} />
     </>
   );
 }

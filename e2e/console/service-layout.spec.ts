@@ -64,3 +64,11 @@ test('both histories lead with the message, in two lines', async ({ as, api, nam
     await expect(page.getByRole('heading', { name: message })).toBeVisible();
   }
 });
+
+test('Settings, Clients and Search end with the version line', async ({ as, namespace }) => {
+  const page = await as('admin');
+  for (const address of [paths.settings(namespace), paths.clients(`${namespace}/prod`), paths.search('pool')]) {
+    await page.goto(address);
+    await expect(page.locator('main > :last-child').getByTestId('freshness')).toBeVisible();
+  }
+});

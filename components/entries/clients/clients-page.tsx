@@ -31,6 +31,7 @@ import { readersQuery } from './queries.ts';
 import { useClients } from './clients-link.tsx';
 import { PathHeader } from '../path-header.tsx';
 import { CLIENT_STATE_LABELS } from './strings.ts';
+import { VersionLine } from '../version-line.tsx';
 
 const TONES = { has: 'ok', told: 'neutral', behind: 'warn', stalled: 'bad', waiting: 'accent', held: 'warn', fallback: 'bad' } as const;
 
@@ -116,6 +117,7 @@ export function ClientsPage({ namespace, requestsBar }: { readonly namespace: st
         </div>
       )}
       {requestsBar}
+      <VersionLine read={query.data?.meta} namespaces={[]} />
     </>
   );
 }

@@ -7,7 +7,6 @@ import { useRef } from 'react';
 import { EmptyState } from '../../ui/empty-state.tsx';
 import { formatNumber, pluralize } from '../../ui/format.ts';
 import { SearchResults } from './search-results.tsx';
-import { FreshnessBadge } from '../../shell/reads/freshness-badge.tsx';
 import { paths } from '../../shell/paths.ts';
 import { Button } from '../../ui/button.tsx';
 import { fieldText, NativeSelect, TextInput } from '../../ui/field.tsx';
@@ -19,6 +18,7 @@ import type { FirstFailure } from '../../shell/reads/read-state.ts';
 import { readState } from '../../shell/reads/read-state.ts';
 import { SearchProgress } from './search-progress.tsx';
 import { useSearch } from './use-search.ts';
+import { VersionLine } from '../version-line.tsx';
 
 const SCOPE_LABELS = { both: 'Keys and values', key: 'Keys', value: 'Values' } as const;
 
@@ -47,10 +47,7 @@ export function SearchPage({ query, where, failure }: SearchPageProps): ReactEle
   return (
     <>
       <div className="border-b px-4 py-3">
-        <div className="flex min-h-6 flex-wrap items-center gap-x-3 gap-y-1">
-          <h1 className="text-lg font-semibold">Search</h1>
-          {read === undefined ? null : <FreshnessBadge read={read} />}
-        </div>
+        <h1 className="text-lg font-semibold">Search</h1>
         <p className="mb-3 text-sm text-ink-soft">Searches keys and values in every namespace you can read.</p>
         <search>
           <form onSubmit={submit} className="flex flex-wrap gap-2" action="/search">
@@ -105,6 +102,7 @@ export function SearchPage({ query, where, failure }: SearchPageProps): ReactEle
           )}
         </div>
       )}
+      <VersionLine read={read} namespaces={[]} />
     </>
   );
 }

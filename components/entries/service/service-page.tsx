@@ -20,6 +20,7 @@ import { useActionDialog } from '../actions/use-action-dialog.tsx';
 import { ServiceMatrix } from './service-matrix.tsx';
 import type { ServiceMatrixProps } from './service-matrix.tsx';
 import { PathHeader } from '../path-header.tsx';
+import { VersionLine } from '../version-line.tsx';
 
 const ConnectDialog = lazyPart(async () => (await import('../clients/connect-dialog.tsx')).ConnectDialog);
 
@@ -50,6 +51,7 @@ export function ServicePage({ service, RequestsBar }: Pick<ServiceMatrixProps, '
       ) : (
         <EmptyState title="No namespaces yet" lead={NOTHING_READABLE} />
       )}
+      {environments.length > 0 ? null : <VersionLine read={list.data?.pages[0]?.meta} namespaces={[]} />}
       {dialog}
       <Suspense>
         {query.get('connect') === null || environments.length === 0 ? null : (
