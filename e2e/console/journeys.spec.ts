@@ -53,7 +53,7 @@ test('the keyboard alone requires approval, proposes, approves and rolls out', a
     await expect.poll(async () => api.values(prod)).toEqual({ pool: '40' });
 
     const viewer = await as('viewer', { at: paths.changes(prod) });
-    await viewer.getByRole('listitem').getByRole('link', { name: 'Who proposed and approved #1' }).click();
+    await viewer.getByRole('region', { name: 'Change', exact: true }).getByRole('link', { name: 'Who proposed and approved #1' }).click();
     await expect(viewer.getByRole('button', { name: /^Change request approved/ })).toBeVisible();
   } finally {
     view.close();

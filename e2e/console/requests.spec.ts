@@ -266,7 +266,7 @@ test('a request that all approvers have edited can be proposed again', async ({ 
   await ana.button('Publish').click();
   await ana.page.getByRole('link', { name: /^Version/ }).click();
   await expect(ana.main).toContainText(`Request #2 · proposed by ${names[1]} · approved by ${names[0]}`);
-  await ana.page.getByRole('listitem').getByRole('link', { name: 'Request #2' }).click();
+  await ana.page.getByRole('region', { name: 'Change', exact: true }).getByRole('link', { name: 'Request #2' }).click();
   await expect(ana.page).toHaveURL(/number=2/);
   await ana.button('Revert').click();
   await expect(ana.page).toHaveURL(/number=3/);
