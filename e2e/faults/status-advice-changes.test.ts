@@ -16,7 +16,7 @@ test('member-joining, for a learner beyond max-voters', async () => {
   await cleared();
   await run(n1, 'members', 'add', n4.id, ...addressesOf(n4));
   n4.start();
-  await until('it has caught up', async () => (await reports(n2, 'member-joining')).text.includes('n4 is catching up, 0 entries behind'));
+  await until('it has caught up', async () => (await reports(n2, 'member-joining')).text.includes('n4 is catching up, 0 changes behind'));
   expect((await reports(n2, 'member-joining')).help).toContain('max-voters');
   await run(n1, 'members', 'rm', n3.id, '--yes');
   await until('the removed node has exited', () => !n3.runs);

@@ -2,6 +2,7 @@
 import { ConfmanError } from './errors.ts';
 import { onAbort } from '../kernel/on-abort.ts';
 import type { Environment } from './environment.ts';
+import { latencyText } from '../kernel/duration-text.ts';
 
 export interface Deadline {
   readonly signal: AbortSignal;
@@ -20,7 +21,7 @@ export function startDeadline(environment: Environment, timeoutMs: number, outer
   const cancelTimer = Number.isFinite(timeoutMs)
     ? environment.after(Math.max(0, timeoutMs), () => {
         expired = true;
-        controller.abort(new ConfmanError('deadline', `not done within ${timeoutMs} ms`, { retryable: true }));
+        controller.abort(new ConfmanError('deadline', `no response within ${latencyText(timeoutMs)}`, { retryable: true }));
       })
     : (): void => undefined;
   const release = outer === undefined ? null : onAbort(outer, () => controller.abort(outer.reason));
@@ -29,7 +30,7 @@ export function startDeadline(environment: Environment, timeoutMs: number, outer
     remainingMs: () => endsAtMs - environment.now(),
     error: (cause) =>
       expired
-        ? new ConfmanError('deadline', `not done within ${timeoutMs} ms`, { retryable: true, cause })
+        ? new ConfmanError('deadline', `no response within ${latencyText(timeoutMs)}`, { retryable: true, cause })
         : new ConfmanError('aborted', 'the caller ended the call', { cause }),
     close: () => {
       cancelTimer();

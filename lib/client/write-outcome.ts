@@ -38,6 +38,6 @@ export function withUnknownOutcome(last: ConfmanError, unknown: ConfmanError): C
   const error = isRefusal && last.retryable ? unknown : last;
   // The advice to retry with the problem's key is for callers without this client.
   const cause = error.message.replace(/: (?:repeat the request|retry it) with.*/, '');
-  const message = cause.startsWith('the change was ') ? cause : `${cause}; the change may have been made`;
+  const message = cause.startsWith('the change was ') ? cause : `${cause}; the change may have been made. Check whether it was saved`;
   return Object.assign(error, { message, outcomeUnknown: true });
 }

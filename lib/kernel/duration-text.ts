@@ -6,3 +6,8 @@ export function durationText(ms: number): string {
   if (seconds < 172_800) return `${Math.floor(seconds / 3600)} h`;
   return `${Math.floor(seconds / 86_400)} d`;
 }
+
+/** Like `durationText`, for times that are usually short: "40 ms", "1.2 s", "6 min". */
+export function latencyText(ms: number): string {
+  return ms < 1000 ? `${Math.floor(ms)} ms` : ms < 10_000 ? `${Math.floor(ms / 100) / 10} s` : durationText(ms);
+}

@@ -276,7 +276,7 @@ function joiningReasons({ id, state, replaces, version, readReplica }: NodeRow, 
     {
       code: 'member-joining',
       node: id,
-      text: `Node ${id} is catching up${lag === null ? '' : `, ${lag} entries behind`}${place}.`,
+      text: `Node ${id} is catching up${lag === null ? '' : `, ${lag} ${lag === 1 ? 'change' : 'changes'} behind`}${place}.`,
       help:
         readReplica === true
           ? 'It serves reads once it has its snapshot.'
