@@ -7,14 +7,13 @@ import { InboxCount } from './change-requests/inbox-count.tsx';
 import { paths } from './shell/paths.ts';
 import { AccountMenu } from './shell/navigation/account-menu.tsx';
 import { PaletteButton } from './shell/navigation/palette-button.tsx';
-import { ReadingMenu } from './shell/reads/reading-menu.tsx';
 import { TopBar } from './shell/navigation/top-bar.tsx';
 import { useTypeAhead } from './shell/navigation/type-ahead.ts';
 import { lazyPart, sidePart } from './ui/lazy-part.ts';
 import { MissingNotice } from './ui/missing-notice.tsx';
 import { ToastHost } from './ui/toast-host.tsx';
 import { useConsole } from './shell/console-provider.tsx';
-import { LiveStatus } from './cluster/live-status.tsx';
+import { NodeVersion, StatusBars, StatusButton } from './cluster/live-status.tsx';
 
 const Palette = lazyPart(async () => (await import('./palette.tsx')).Palette);
 const RestoredNotice = sidePart(async () => (await import('./shell/reads/restored-notice.tsx')).RestoredNotice);
@@ -50,12 +49,11 @@ export function ConsoleFrame({ children }: { readonly children: ReactNode }): Re
         Skip to content
       </a>
       <TopBar inbox={<InboxCount />}>
-        <LiveStatus place="bar" />
+        <StatusButton />
         <PaletteButton onOpen={() => setCommanding(true)} />
-        <ReadingMenu />
         <AccountMenu onSignOut={() => void signOut()} onSignOutAtProvider={() => void signOut(true)} />
       </TopBar>
-      <LiveStatus place="strip" />
+      <StatusBars />
       {dropped.length === 0 ? null : (
         <Suspense>
           <RestoredNotice dropped={dropped} onDismiss={dismissDropped} />
@@ -64,6 +62,7 @@ export function ConsoleFrame({ children }: { readonly children: ReactNode }): Re
       <div id="content" tabIndex={-1} className="flex min-h-0 flex-1 flex-col outline-none">
         {children}
       </div>
+      <NodeVersion />
       <ReviewHost />
       <ToastHost />
       <MissingNotice />

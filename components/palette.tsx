@@ -1,7 +1,21 @@
 'use client';
 
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
-import { Clock, FileText, Folder, LogOut, Moon, Plus, Search, Server, SlidersHorizontal, Sun, SunMoon, TextSearch } from 'lucide-react';
+import {
+  Clock,
+  Columns3,
+  FileText,
+  Folder,
+  LogOut,
+  Moon,
+  Plus,
+  Search,
+  Server,
+  SlidersHorizontal,
+  Sun,
+  SunMoon,
+  TextSearch,
+} from 'lucide-react';
 import { useTheme } from 'next-themes';
 import { usePathname, useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
@@ -13,7 +27,7 @@ import { namespaceOfPath, paths } from './shell/paths.ts';
 import type { Command, CommandGroup } from './shell/navigation/command-palette.tsx';
 import { CommandPalette } from './shell/navigation/command-palette.tsx';
 import { iconOf } from './shell/navigation/nav-icons.ts';
-import { pagesFor } from './shell/navigation/nav.ts';
+import { MAIN_PAGES } from './shell/navigation/nav.ts';
 import { pluralize } from './ui/format.ts';
 import { useZoneChoice } from './ui/time.tsx';
 import { policyInForce } from '../lib/contract/policy.ts';
@@ -26,6 +40,8 @@ import { useConsole } from './shell/console-provider.tsx';
 import { focusValueAt } from './entries/editor/focus-value.ts';
 import { useLive } from './shell/live/live-provider.tsx';
 import { useMay } from './shell/permissions.ts';
+import { serviceOf } from '../lib/changes/stages.ts';
+import { CLUSTER_TABS, morePages } from './shell/navigation/more-pages.ts';
 
 /** Maximum number of results of each kind. */
 const SHOWN = 8;
@@ -73,6 +89,13 @@ export function Palette({ query, onQuery, onClose, onSignOut }: PaletteProps): R
   const groups: readonly CommandGroup[] = [
     { label: 'Pages', items: pages.filter(fits(wanted)) },
     {
+      label: 'Services',
+      items: [...new Set(names.map(({ namespace }) => serviceOf(namespace)))]
+        .filter((service) => service !== '' && isNamedBy({ namespace: service, key: '' }, wordsOf(wanted)))
+        .slice(0, SHOWN)
+        .map((service) => ({ id: `service ${service}`, label: service, Icon: Columns3, run: () => router.push(paths.service(service)) })),
+    },
+    {
       label: 'Namespaces',
       items: names
         .filter(({ namespace }) => isNamedBy({ namespace, key: '' }, wordsOf(wanted)))
@@ -80,13 +103,13 @@ export function Palette({ query, onQuery, onClose, onSignOut }: PaletteProps): R
         .map(({ namespace, entries: count }) => ({
           id: `namespace ${namespace}`,
           label: namespace,
-          hint: pluralize(count, 'entry', 'entries'),
+          hint: pluralize(count, 'key', 'keys'),
           Icon: Folder,
           run: () => router.push(paths.namespace(namespace)),
         })),
     },
     {
-      label: 'Entries',
+      label: 'Keys',
       items: entries.map(({ namespace, key }) => ({
         id: `entry ${namespace} ${key}`,
         label: key,
@@ -157,8 +180,8 @@ function fits(wanted: string): (command: Command) => boolean {
 
 function usePages(): readonly Command[] {
   const router = useRouter();
-  // Every user may open the pages that only administrators have in their navigation.
-  return pagesFor('admin').map((page) => ({
+  const { session } = useConsole();
+  return [...MAIN_PAGES, ...CLUSTER_TABS.slice(1), ...morePages(session)].map((page) => ({
     id: `page ${page.href}`,
     label: page.label,
     Icon: iconOf(page),
@@ -178,7 +201,7 @@ function useActions(onSignOut: () => void): readonly Command[] {
   return [
     ...(namespace === null || !writes
       ? []
-      : [{ id: 'new', label: `New entry in ${namespace}`, Icon: Plus, run: () => router.push(paths.newEntry(namespace)) }]),
+      : [{ id: 'new', label: `New key in ${namespace}`, Icon: Plus, run: () => router.push(paths.newEntry(namespace)) }]),
     ...(['light', 'dark', 'system'] as const).map((theme) => ({
       id: `theme ${theme}`,
       label: `Theme: ${THEME_LABELS[theme]}`,

@@ -14,7 +14,6 @@ import { OperationDoc } from './operation-doc.tsx';
 import { TryPanel } from './try-panel.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { buttonStyle } from '../ui/button.tsx';
-import { Page } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
@@ -25,6 +24,7 @@ import { openapiQuery } from './queries.ts';
 import { Link } from '../ui/link.tsx';
 import { cx } from '../ui/cx.ts';
 import { NativeSelect, TextInput } from '../ui/field.tsx';
+import { ConsolePage } from '../shell/console-page.tsx';
 
 const GROUP_LABELS = {
   entries: 'Entries',
@@ -51,7 +51,7 @@ export function ReferencePage({ failure }: { readonly failure: FirstFailure | nu
   const document = useMemo(() => (query.data === undefined ? null : readDocument(query.data.data)), [query.data]);
   const state = readState(query, failure);
   return (
-    <Page
+    <ConsolePage
       fit="full"
       title="API"
       lead="Everything in this console goes through this API. Try requests right here, with your own session."
@@ -64,7 +64,7 @@ export function ReferencePage({ failure }: { readonly failure: FirstFailure | nu
     >
       <ReadNotices state={state} queryKey={options.queryKey} data={query.data} className="border-b p-3" />
       {document === null ? state.failure === null ? <SkeletonLines lines={8} className="p-4" /> : null : <Operations document={document} />}
-    </Page>
+    </ConsolePage>
   );
 }
 

@@ -13,13 +13,11 @@ import type { NamedField } from './describe.ts';
 import { FILTER_LABELS, filterText, mergeEvents, NAMED_FIELDS, namesLike } from './describe.ts';
 import { EventDetail } from './event-detail.tsx';
 import { EmptyState } from '../ui/empty-state.tsx';
-import { FreshnessBadge } from '../shell/reads/freshness-badge.tsx';
 import { paths } from '../shell/paths.ts';
 import { Moment, useZoneChoice } from '../ui/time.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
-import { Page } from '../ui/page.tsx';
 import { isForPage, usePageKeys } from '../ui/page-keys.ts';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import type { AuditFilter } from './filter.ts';
@@ -33,6 +31,7 @@ import { readState } from '../shell/reads/read-state.ts';
 import { useLoadMore } from '../shell/queries/use-load-more.ts';
 import { useAuditTail } from './use-audit-tail.ts';
 import { useExport } from './use-export.tsx';
+import { ConsolePage } from '../shell/console-page.tsx';
 
 const RedactDialog = lazyPart(async () => (await import('./redact-dialog.tsx')).RedactDialog);
 
@@ -67,7 +66,7 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
   const clear = (): void => go(() => ({}));
 
   return (
-    <Page
+    <ConsolePage
       fit="full"
       title="Audit"
       lead={
@@ -75,7 +74,7 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
           ? `Every change to this cluster, newest first, across all ${formatNumber(groups)} groups.`
           : 'Every change to this cluster, newest first.'
       }
-      beside={list.data?.pages[0] === undefined ? null : <FreshnessBadge read={list.data.pages[0].meta} />}
+      read={list.data?.pages[0]?.meta}
       actions={
         <>
           <LiveSwitch on={following} onChange={(on) => go((now) => now, on)} />
@@ -117,7 +116,7 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
           </>
         )}
       </div>
-    </Page>
+    </ConsolePage>
   );
 }
 

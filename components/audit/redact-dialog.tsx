@@ -12,6 +12,7 @@ import { Field, TextInput } from '../ui/field.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { toast } from '../ui/toast.ts';
 import { REDACTED_LENGTH } from '../../lib/contract/redaction.ts';
+import { writeFailure } from '../shell/writes/write-failure.ts';
 
 const KIND_LABELS = {
   history: 'History',
@@ -54,7 +55,7 @@ export function RedactDialog({ onClose }: { readonly onClose: () => void }): Rea
       submitting="Working…"
       pending={find.isPending || redact.isPending}
       disabled={text.trim().length < REDACTED_LENGTH.min}
-      error={error && { title: 'The request failed', body: error.message }}
+      error={writeFailure(error)}
       onSubmit={() => (plan === undefined ? find.mutate() : redact.mutate())}
       onClose={onClose}
     >

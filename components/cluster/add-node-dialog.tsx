@@ -16,7 +16,7 @@ import { baseUrlFault, hostPortFault, nodeIdFault } from '../../lib/contract/nam
 import type { AddMemberRequest } from '../../lib/contract/schemas/cluster.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { MEMBERS_MS, memberFailure } from './member-failure.ts';
-import { joiningTitle, STANDBY_HINT } from './page-strings.ts';
+import { joiningTitle, STANDBY_HINT } from './strings.ts';
 
 export interface AddDialogProps {
   readonly status: ClusterStatus;

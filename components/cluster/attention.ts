@@ -6,15 +6,13 @@ const BEHIND_MS = 2_000;
 
 export interface Health {
   readonly status: ClusterStatus | null;
-  readonly connection: 'connecting' | 'live' | 'lost';
   /** Samples of the lag, the oldest first. */
   readonly samples: readonly LagSample[];
   readonly nowMs: number;
 }
 
 /** Whether the cluster has a problem that even readers who only want to change a value should know about. */
-export function needsAttention({ status, connection, samples, nowMs }: Health): boolean {
-  if (connection === 'lost') return true;
+export function needsAttention({ status, samples, nowMs }: Health): boolean {
   if (status === null) return false;
   if (status.cluster.verdict !== 'healthy') return true;
   // A page that was loaded while a node was behind has never seen it up to date.

@@ -2,24 +2,22 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { Download, Plus } from 'lucide-react';
-import { Link } from '../ui/link.tsx';
 import type { ReactElement } from 'react';
 import { Suspense, useState, useSyncExternalStore } from 'react';
 import { GroupsOverview } from './groups-overview.tsx';
 import { JoinProgress } from './join-progress.tsx';
 import { joiningNodes } from './joining.ts';
 import { LagCharts } from './lag-charts.tsx';
-import { joiningTitle, STANDBY_HINT } from './page-strings.ts';
+import { joiningTitle, STANDBY_HINT } from './strings.ts';
 import { ReplicationDiagram } from './replication-diagram.tsx';
-import { NodeTable, ReplicaTable } from './replica-table.tsx';
+import { type NodeAction, NodeTable } from './node-table.tsx';
 import { firstGroup, isStalled } from '../shell/live/cluster-summary.ts';
 import { TimelinePanel } from './timeline-panel.tsx';
 import { HealthCard } from './health-card.tsx';
-import { paths } from '../shell/paths.ts';
 import { ageText, useNow } from '../ui/time.tsx';
-import { Button, buttonStyle } from '../ui/button.tsx';
+import { Button } from '../ui/button.tsx';
 import { Notice } from '../ui/notice.tsx';
-import { Page, Panel } from '../ui/page.tsx';
+import { Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
 import { useConsole } from '../shell/console-provider.tsx';
@@ -30,6 +28,7 @@ import { useVisible } from '../ui/use-visible.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { EncryptionPanel } from '../encryption/encryption-panel.tsx';
 import { useMayAct } from '../shell/permissions.ts';
+import { ConsolePage } from '../shell/console-page.tsx';
 
 const BackupDialog = lazyPart(async () => (await import('./backup-dialog.tsx')).BackupDialog);
 const TransferDialog = lazyPart(async () => (await import('./transfer-leadership-dialog.tsx')).TransferDialog);
@@ -38,7 +37,7 @@ const RemoveDialog = lazyPart(async () => (await import('./remove-node-dialog.ts
 const RoleDialog = lazyPart(async () => (await import('./member-role-dialog.tsx')).MemberRoleDialog);
 
 /** A change of members whose dialog is open. */
-type MemberAction = { readonly kind: 'add' } | { readonly kind: 'replace' | 'remove' | 'role'; readonly node: string };
+type MemberAction = { readonly kind: 'add' } | { readonly kind: NodeAction; readonly node: string };
 
 /** Time for which the picture shows that an entry was committed. */
 const BUSY_MS = 2_000;
@@ -72,15 +71,9 @@ export function ClusterPage(): ReactElement {
   const ageMs = live.statusAtMs === null ? null : nowMs - live.statusAtMs;
   const isLost = isSilent(live, nowMs);
   return (
-    <Page
+    <ConsolePage
       title="Cluster"
-      beside={
-        ageMs === null ? undefined : (
-          <span className="tnum text-xs text-ink-faint">
-            {live.connection === 'live' && ageMs < 3000 ? 'live' : `as of ${ageText(ageMs)}`}
-          </span>
-        )
-      }
+      lead="The nodes, and how far each has followed the log."
       actions={
         mayAct ? (
           <Button onClick={() => setBackingUp(true)}>
@@ -96,17 +89,9 @@ export function ClusterPage(): ReactElement {
             You see the status from {ageText(ageMs ?? 0)}. The page keeps trying to reconnect.
           </Notice>
         ) : null}
-        {status === null ? <Unknown /> : isLost ? null : <HealthCard status={status} live={live.connection === 'live'} />}
+        {status === null ? <Unknown /> : isLost ? null : <HealthCard status={status} />}
         {status === null || status.groups.length < 2 || group === undefined ? null : (
-          <Panel
-            title="Raft groups"
-            flush
-            actions={
-              <Link href={paths.shards()} className={buttonStyle({ size: 'sm', look: 'quiet' })}>
-                Which group holds what
-              </Link>
-            }
-          >
+          <Panel title="Raft groups" flush>
             <GroupsOverview status={status} chosen={group.id} onChoose={setGroupId} />
             <p className="px-4 py-2.5 text-xs text-ink-faint">
               Each group has its own leader and its own log on the same nodes. Everything below is about the selected group.
@@ -122,7 +107,7 @@ export function ClusterPage(): ReactElement {
           <BackupDialog onClose={() => setBackingUp(false)} />
         </Suspense>
       ) : null}
-    </Page>
+    </ConsolePage>
   );
 }
 
@@ -146,39 +131,31 @@ function GroupView({
   readonly live: LiveState;
   readonly nowMs: number;
 }): ReactElement {
-  const mayAct = useMayAct();
   const visible = useVisible();
   const busy = useBusy(group, nowMs);
-  const [handTo, setHandTo] = useState<string | null>(null);
+  const [charted, setCharted] = useState(false);
   const seenIndex = useSeenIndex(group.id);
   const nodes = status.nodes.map(({ id }) => id);
   return (
     <>
       <Panel title="Leader and followers">
         <ReplicationDiagram status={status} group={group} seenIndex={seenIndex} busy={busy} />
+        <Button size="sm" className="mt-3" aria-expanded={charted} onClick={() => setCharted(!charted)}>
+          Lag over time
+        </Button>
       </Panel>
-      <Panel title="Replicas" flush>
-        <ReplicaTable status={status} group={group} onMakeLeader={mayAct ? setHandTo : null} />
-        <p className="px-4 py-2.5 text-xs text-ink-faint">
-          One row per node. An index is a position in the log. If the applied index is lower than the committed one, the node is behind.{' '}
-          {mayAct ? null : 'Changing the leader, managing nodes and making backups require an admin key.'}
-        </p>
-      </Panel>
-      <LagCharts samples={live.samples} group={group.id} nodes={nodes} nowMs={nowMs} visible={visible} />
-      <Members status={status} mayAct={mayAct} />
+      {charted ? <LagCharts samples={live.samples} group={group.id} nodes={nodes} nowMs={nowMs} visible={visible} /> : null}
+      <Members status={status} group={group} />
       <EncryptionPanel />
       <TimelinePanel status={status} group={group} />
-      {handTo === null ? null : (
-        <Suspense>
-          <TransferDialog group={group.id} from={group.leader} to={handTo} onClose={() => setHandTo(null)} />
-        </Suspense>
-      )}
     </>
   );
 }
 
 /** The nodes, the progress of newly added ones, and actions for administrators. */
-function Members({ status, mayAct }: { readonly status: ClusterStatus; readonly mayAct: boolean }): ReactElement {
+function Members({ status, group }: { readonly status: ClusterStatus; readonly group: GroupStatus }): ReactElement {
+  const mayAct = useMayAct();
+  const [detailed, setDetailed] = useState(false);
   const { command } = useConsole();
   const [work, setWork] = useState<MemberAction | null>(null);
   const close = (): void => setWork(null);
@@ -199,30 +176,30 @@ function Members({ status, mayAct }: { readonly status: ClusterStatus; readonly 
         title="Nodes"
         flush
         actions={
-          mayAct ? (
-            <Button size="sm" onClick={() => setWork({ kind: 'add' })}>
-              <Plus aria-hidden />
-              Add a node
+          <div className="flex gap-2">
+            <Button size="sm" look="quiet" aria-expanded={detailed} onClick={() => setDetailed(!detailed)}>
+              Details
             </Button>
-          ) : undefined
+            {mayAct ? (
+              <Button size="sm" onClick={() => setWork({ kind: 'add' })}>
+                <Plus aria-hidden />
+                Add a node
+              </Button>
+            ) : null}
+          </div>
         }
       >
-        <NodeTable
-          status={status}
-          actions={
-            mayAct
-              ? {
-                  onReplace: (node) => setWork({ kind: 'replace', node }),
-                  onRemove: (node) => setWork({ kind: 'remove', node }),
-                  onChangeRole: (node) => setWork({ kind: 'role', node }),
-                }
-              : null
-          }
-        />
+        <NodeTable status={status} group={group} detailed={detailed} onAction={mayAct ? (kind, node) => setWork({ kind, node }) : null} />
+        <p className="px-4 py-2.5 text-xs text-ink-faint empty:hidden">
+          {detailed ? `Cluster ${status.cluster.id}, lineage ${status.cluster.lineage}, command level ${status.cluster.level}. ` : null}
+          {mayAct ? null : 'Only administrators manage nodes and make backups.'}
+        </p>
       </Panel>
       {work === null ? null : (
         <Suspense>
-          {work.kind === 'remove' ? (
+          {work.kind === 'lead' ? (
+            <TransferDialog group={group.id} from={group.leader} to={work.node} onClose={close} />
+          ) : work.kind === 'remove' ? (
             <RemoveDialog status={status} node={work.node} onClose={close} />
           ) : work.kind === 'role' ? (
             <RoleDialog status={status} node={work.node} onClose={close} />

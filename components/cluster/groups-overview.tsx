@@ -7,7 +7,8 @@ import { cx } from '../ui/cx.ts';
 import { formatNumber } from '../ui/format.ts';
 import { Table, Td, Th } from '../ui/table.tsx';
 import { isFresh } from '../shell/live/cluster-summary.ts';
-import { NODE_STATE_LABELS, nodeLagText, REPLICA_ROLE_LABELS } from './strings.ts';
+import { NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from './strings.ts';
+import { lagText } from '../shell/reads/strings.ts';
 
 export interface GroupsOverviewProps {
   readonly status: ClusterStatus;
@@ -81,7 +82,7 @@ function Replica({ node, group }: { readonly node: NodeRow; readonly group: Grou
   return (
     <span className={behind ? 'font-medium text-warn' : undefined}>
       {REPLICA_ROLE_LABELS[role]}
-      {role === 'leader' && !behind ? null : <span className={behind ? undefined : 'text-ink-faint'}>, {nodeLagText(lagEntries)}</span>}
+      {role === 'leader' && !behind ? null : <span className={behind ? undefined : 'text-ink-faint'}>, {lagText(lagEntries)}</span>}
     </span>
   );
 }

@@ -2,16 +2,8 @@ import type { ReactElement } from 'react';
 import type { ClusterStatus, LogStore, Verdict } from '../../lib/contract/cluster.ts';
 import { keylessNodes, nodeFailures } from '../../lib/contract/cluster-health.ts';
 import { cx } from '../ui/cx.ts';
-import { summarize } from '../shell/live/cluster-summary.ts';
-import { HealthDot } from './health-dot.tsx';
-import { formatList } from './page-strings.ts';
-import { ALL_UP_TO_DATE, VERDICT_LABELS } from './strings.ts';
-
-const VERDICT_TITLES = {
-  healthy: 'Everything works',
-  degraded: 'Working, with problems',
-  unavailable: 'Changes cannot be saved right now',
-} as const;
+import { HealthDot, VERDICT_LABELS } from './health-dot.tsx';
+import { outageText } from '../shell/writes/outage-text.ts';
 
 const washes: Readonly<Record<Verdict, string>> = {
   healthy: 'border-ok/30 bg-ok-wash',
@@ -20,75 +12,39 @@ const washes: Readonly<Record<Verdict, string>> = {
 };
 
 /** Card with the cluster's verdict in one word, the reasons, what helps, and how many more failures the cluster can tolerate. */
-export function HealthCard({ status, live }: { readonly status: ClusterStatus; readonly live: boolean }): ReactElement {
-  const { verdict, reasons, canLose, store, id, lineage, level } = status.cluster;
-  const { leaderless } = summarize(status);
-  const behind = status.nodes.filter(({ id: node }) =>
-    status.groups.some(({ members }) => members.some((member) => member.node === node && (member.lagEntries ?? 0) > 0)),
-  );
+export function HealthCard({ status }: { readonly status: ClusterStatus }): ReactElement {
+  const { verdict, reasons, canLose } = status.cluster;
   return (
-    <section
-      aria-label={VERDICT_LABELS[verdict]}
-      className={cx('grid gap-x-8 gap-y-3 rounded-lg border px-4 py-3.5 shadow-card md:grid-cols-[1fr_auto]', washes[verdict])}
-    >
-      <div className="min-w-0">
-        <p className="flex items-center gap-2.5 text-lg font-semibold">
-          <HealthDot verdict={verdict} live={live} />
-          <span>{VERDICT_LABELS[verdict]}</span>
-          <span className="font-normal text-ink-soft">
-            {leaderless.length === 0 ? VERDICT_TITLES[verdict] : partlyUnavailableTitle(leaderless)}
-          </span>
+    <section aria-label={VERDICT_LABELS[verdict]} className={cx('rounded-lg border px-4 py-3 shadow-card', washes[verdict])}>
+      <div className="flex flex-wrap items-center justify-between gap-x-8">
+        <p className="flex items-center gap-2.5 text-base font-semibold">
+          <HealthDot verdict={verdict} />
+          {outageText(status) ?? VERDICT_LABELS[verdict]}
         </p>
-        {reasons.length === 0 ? (
-          <p className="mt-1 text-sm text-ink-soft">
-            {behind.length === 0 ? ALL_UP_TO_DATE : catchingUpText(behind.map(({ id: node }) => node))}
-          </p>
-        ) : (
-          <ul aria-label="Problems and remedies" className="mt-2 flex flex-col gap-2 text-sm">
-            {reasons.map((reason) => (
-              <li key={`${reason.code}/${reason.node ?? ''}/${reason.group ?? ''}`} className="border-l-2 border-current/25 pl-3">
-                <p className="font-medium">{reason.text}</p>
-                <p className="text-ink-soft">{reason.help}</p>
-              </li>
-            ))}
-          </ul>
-        )}
-      </div>
-      <div className="md:max-w-80 md:text-right">
-        <p className="text-base font-semibold">Tolerates {nodeFailures(canLose)}</p>
         <p className="text-sm text-ink-soft">
-          {canLose === 0 && keylessNodes(reasons).size > 0
-            ? 'Reading and saving values needs a node that has the encryption key.'
-            : store === undefined
-              ? toleranceText(canLose, status.nodes.length, verdict !== 'unavailable')
-              : `Saving needs ${store?.name ?? 'the database that keeps the log'} and one node. ${durabilityText(store)}`}
-        </p>
-        <p className="mt-1.5 font-mono text-2xs text-ink-soft">
-          id {id} · lineage {lineage} · level {level}
+          {verdict === 'unavailable' ? null : `Tolerates ${nodeFailures(canLose)}. `}
+          {toleranceText(status)}
         </p>
       </div>
+      {reasons.length === 0 ? null : (
+        <ul aria-label="Problems and remedies" className="mt-2 flex flex-col gap-2 text-sm">
+          {reasons.map((reason) => (
+            <li key={`${reason.code}/${reason.node ?? ''}/${reason.group ?? ''}`} className="border-l-2 border-current/25 pl-3">
+              <p className="font-medium">{reason.text}</p>
+              <p className="text-ink-soft">{reason.help}</p>
+            </li>
+          ))}
+        </ul>
+      )}
     </section>
   );
 }
 
-function partlyUnavailableTitle(groups: readonly string[]): string {
-  return groups.length === 1
-    ? `Changes in group ${formatList(groups)} cannot be saved right now`
-    : `Changes in groups ${formatList(groups)} cannot be saved right now`;
-}
-
-function catchingUpText(nodes: readonly string[]): string {
-  return nodes.length === 1
-    ? `All nodes are connected, and ${formatList(nodes)} is catching up.`
-    : `All nodes are connected; ${formatList(nodes)} are catching up.`;
-}
-
-function toleranceText(n: number, nodes: number, isAvailable: boolean): string {
-  return n === 0 && nodes === 1
-    ? 'This cluster has a single node. While it is down, nothing works.'
-    : n === 0 && isAvailable
-      ? 'If another node stops, there is no majority: you can still read, but not save.'
-      : 'Saving needs a majority of the nodes.';
+function toleranceText({ cluster: { verdict, reasons, canLose, store }, nodes }: ClusterStatus): string | null {
+  if (canLose === 0 && keylessNodes(reasons).size > 0) return 'Reading and saving values needs a node that has the encryption key.';
+  if (store !== undefined) return `Saving needs ${store?.name ?? 'the database that keeps the log'} and one node. ${durabilityText(store)}`;
+  if (canLose > 0 || verdict === 'unavailable') return null;
+  return nodes.length === 1 ? 'While the only node is down, nothing works.' : 'If another node stops, you can still read, but not save.';
 }
 
 function durabilityText(store: LogStore | null): string {

@@ -12,6 +12,7 @@ import { Table, Td, Th } from '../ui/table.tsx';
 import type { Sample, Series } from '../shell/live/lag-samples.ts';
 import { HISTORY_MS, lagRows, seriesOf } from '../shell/live/lag-samples.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
+import { latencyText } from '../../lib/kernel/duration-text.ts';
 
 const LagPlot = lazyPart(async () => (await import('./lag-plot.tsx')).LagPlot);
 
@@ -43,7 +44,7 @@ export function LagCharts({ samples, group, nodes, nowMs, visible }: LagChartsPr
   const lastMs = current.samples.at(-1)?.atMs ?? null;
   return (
     <Panel
-      title="Lag"
+      title="Commit lag"
       actions={
         <div className="flex flex-wrap items-center gap-2">
           <span className="tnum text-xs text-ink-faint">
@@ -61,8 +62,8 @@ export function LagCharts({ samples, group, nodes, nowMs, visible }: LagChartsPr
     >
       <p className="mb-3 text-sm text-ink-soft">The last {HISTORY_MS / 60_000} minutes, while this page was open</p>
       <div className="grid gap-6 lg:grid-cols-2">
-        <Lines title="Entries behind the leader" series={entries} unit="" asTable={asTable} endS={current.nowMs / 1000} />
-        <Lines title="Milliseconds behind the leader" series={ms} unit=" ms" asTable={asTable} endS={current.nowMs / 1000} />
+        <Lines title="Changes behind the leader" series={entries} unit="" asTable={asTable} endS={current.nowMs / 1000} />
+        <Lines title="Time behind the leader" series={ms} unit=" ms" asTable={asTable} endS={current.nowMs / 1000} />
       </div>
       {asTable ? null : <Key nodes={nodes} />}
     </Panel>
@@ -83,7 +84,7 @@ function Lines({
   readonly endS: number;
 }): ReactElement {
   const rows = lagRows(series);
-  const value = (n: number | null): string => (n === null ? '–' : `${formatNumber(n)}${unit}`);
+  const value = (n: number | null): string => (n === null ? '–' : unit === '' ? formatNumber(n) : latencyText(n));
   const said = rows.map(({ node, now }) => `${node} ${value(now)}`).join(', ');
   return (
     <div className="min-w-0">

@@ -6,6 +6,7 @@ import uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
 import type { Series } from '../shell/live/lag-samples.ts';
 import { formatNumber } from '../ui/format.ts';
+import { latencyText } from '../../lib/kernel/duration-text.ts';
 
 export interface LagPlotProps {
   readonly label: string;
@@ -114,5 +115,5 @@ function minutesAgoLabel(minutes: number): string {
 
 /** Beside an axis, where there is no room for many digits. */
 function tickLabel(n: number, unit: string): string {
-  return n < 1000 ? `${n}${unit}` : `${n / 1000} ${unit === ' ms' ? 's' : 'k'}`;
+  return unit !== '' ? latencyText(n) : n < 1000 ? `${n}` : `${n / 1000} k`;
 }

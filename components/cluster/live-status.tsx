@@ -4,82 +4,91 @@ import { usePathname } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { Suspense } from 'react';
 import { needsAttention } from './attention.ts';
-import { ClusterStrip } from './status-strip.tsx';
 import { paths } from '../shell/paths.ts';
 import { useNow } from '../ui/time.tsx';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { useConsole } from '../shell/console-provider.tsx';
-import { useLive } from '../shell/live/live-provider.tsx';
+import { useLive, useStaleness } from '../shell/live/live-provider.tsx';
 import { isSilent, stalenessOf } from '../shell/live/staleness.ts';
 import { useNodeBehind } from '../shell/reads/node-behind.ts';
 import { Button } from '../ui/button.tsx';
 import { sidePart } from '../ui/lazy-part.ts';
 import { OnDemand } from '../ui/on-demand.tsx';
-import { HealthDot } from './health-dot.tsx';
-import { VERDICT_LABELS } from './strings.ts';
+import { HealthDot, VERDICT_LABELS } from './health-dot.tsx';
+import { commitLagText } from '../shell/reads/strings.ts';
+import { summarize } from '../shell/live/cluster-summary.ts';
 
 const LagBar = sidePart(async () => (await import('./lag-bar.tsx')).LagBar);
+const ClusterStrip = sidePart(async () => (await import('./status-strip.tsx')).ClusterStrip);
 const loadDetails = () => import('./status-popup.tsx');
 
-/** Time span of the chart in the strip. */
-const STRIP_MS = 60_000;
-
-/** Pages that always show the whole state of the cluster, because they are about it. */
-const IN_FULL = [paths.cluster, paths.lab, paths.shards()];
-
-/**
- * State of the cluster. It is a word in the bar if everything is well. If there is a problem, or the page is about the cluster, it is a
- * strip below the bar.
- */
-export function LiveStatus({ place }: { readonly place: 'bar' | 'strip' }): ReactElement | null {
+/** Bars below the top bar, while a node is behind or the cluster has a problem. The lab always shows each node's lag. */
+export function StatusBars(): ReactElement {
   const live = useLive();
   const path = usePathname();
-  const now = useNow(1000);
-  const nowMs = Math.max(now, live.statusAtMs ?? 0);
+  const nowMs = Math.max(useNow(1000), live.statusAtMs ?? 0);
   const left = useNodeBehind(useConsole().clusterId);
   const stale = stalenessOf(live, nowMs);
   const behind = left ?? (stale?.cause === 'is behind' ? stale.node : null);
-  const connection = isSilent(live, nowMs) ? 'lost' : live.connection;
-  const inFull = IN_FULL.includes(path) || needsAttention({ ...live, connection, nowMs });
-  if (place === 'bar') return inFull ? null : <StatusButton status={live.status} live={live.connection === 'live'} />;
+  const isWanted = path === paths.lab || (path !== paths.cluster && needsAttention({ ...live, nowMs }));
   return (
     <>
-      {inFull ? (
-        <ClusterStrip
-          status={live.status}
-          connection={connection}
-          ageMs={live.statusAtMs === null ? null : nowMs - live.statusAtMs}
-          samples={live.samples.filter(({ atMs }) => atMs > nowMs - STRIP_MS * 1.5)}
-          nowMs={nowMs}
-          spanMs={STRIP_MS}
-        />
+      {isSilent(live, nowMs) ? <output className="sr-only">Live updates are interrupted</output> : null}
+      {isWanted && live.status !== null && !isSilent(live, nowMs) ? (
+        <Suspense fallback={<div className="h-9 shrink-0" />}>
+          <ClusterStrip status={live.status} samples={live.samples} nowMs={nowMs} />
+        </Suspense>
       ) : null}
       <Suspense>{behind === null ? null : <LagBar node={behind} isFromLeader={left !== null} />}</Suspense>
     </>
   );
 }
 
-/** Status of a healthy cluster in one word. A click shows every node and its version. */
-function StatusButton({ status, live }: { readonly status: ClusterStatus | null; readonly live: boolean }): ReactElement {
+/** Returns the status; null without a connection, because the last one says nothing about the cluster now. */
+function useKnownStatus(): ClusterStatus | null {
+  const live = useLive();
+  return isSilent(live, useNow(1000)) ? null : live.status;
+}
+
+/** The cluster's status in one word, and read settings other than the default. A click shows every node and those settings. */
+export function StatusButton(): ReactElement {
+  const live = useLive();
+  const status = useKnownStatus();
+  const { mode, node } = useConsole().choice;
+  const verdict = status?.cluster.verdict ?? null;
+  const isLost = status !== live.status || live.connection === 'lost';
+  const title = verdict === null ? (isLost ? 'Connection lost' : 'Connecting') : VERDICT_LABELS[verdict];
   return (
     <section aria-label="Cluster status" className="flex items-center">
-      {status === null ? (
-        <span className="px-2 text-xs text-ink-faint">connecting</span>
-      ) : (
-        <OnDemand
-          kind="dialog"
-          load={loadDetails}
-          popup={{ status }}
-          trigger={
-            <Button look="quiet" size="sm" className="text-ink-soft">
-              <HealthDot verdict={status.cluster.verdict} live={false} />
-              <span className="max-sm:sr-only">{VERDICT_LABELS[status.cluster.verdict]}</span>
-              <span className="sr-only">Status of all nodes</span>
-            </Button>
-          }
-        />
-      )}
-      <span className="sr-only">{live ? 'live' : 'connecting'}</span>
+      <OnDemand
+        kind="dialog"
+        load={loadDetails}
+        popup={{ status, title }}
+        trigger={
+          <Button look="quiet" size="sm">
+            <HealthDot verdict={verdict} />
+            <span className={verdict === 'healthy' ? 'max-sm:sr-only' : isLost ? 'text-warn' : 'text-ink'}>{title}</span>
+            <span className="font-mono text-accent empty:hidden">{[node, mode !== 'session' && mode].filter(Boolean).join(' · ')}</span>
+            <span className="sr-only">Status of all nodes</span>
+          </Button>
+        }
+      />
+      <span className="sr-only">{isLost ? null : live.connection}</span>
     </section>
+  );
+}
+
+/** Version and commit lag of the serving node, at the bottom of each page that does not show those of a response. */
+export function NodeVersion(): ReactElement {
+  const status = useKnownStatus();
+  const node = status === null ? null : summarize(status).served;
+  const stale = useStaleness();
+  const version =
+    status?.groups.length === 1 ? `version ${node?.term ?? '?'}:${node?.appliedIndex ?? '?'}` : `${status?.groups.length} groups`;
+  return (
+    <footer className="tnum flex h-8 shrink-0 items-center border-t bg-surface px-4 text-2xs text-ink-faint [body:has([data-version],[data-waiting])_&]:hidden">
+      {stale && `${stale.node} ${stale.cause} · `}
+      {node === null ? 'Version unknown' : `${node.id} has ${version}`} · {commitLagText(node?.lag ?? null)}
+    </footer>
   );
 }

@@ -9,8 +9,8 @@ export function memberFailure(error: Error): FormError {
   return outcomeOf(error).kind === 'unknown'
     ? {
         look: 'warn',
-        title: 'This may or may not have happened',
-        body: 'The response did not arrive in time. Check the list of members before you try again.',
+        title: 'No response in time',
+        body: 'The change may have been made. Check the list of nodes before you try again.',
       }
     : {
         title: 'Nothing was changed',

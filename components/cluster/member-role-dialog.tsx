@@ -8,7 +8,7 @@ import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
 import { toast } from '../ui/toast.ts';
 import { removalEffect } from './joining.ts';
 import { MEMBERS_MS, memberFailure } from './member-failure.ts';
-import { remainingVotersText } from './page-strings.ts';
+import { remainingVotersText } from './strings.ts';
 import type { RemoveDialogProps } from './remove-node-dialog.tsx';
 
 /** Promotes a read replica to a voter, or demotes any other member. */

@@ -3,7 +3,7 @@
 import { useMutation } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useState } from 'react';
-import { remainingVotersText } from './page-strings.ts';
+import { remainingVotersText } from './strings.ts';
 import { removalEffect } from './joining.ts';
 import { paths } from '../shell/paths.ts';
 import { ConfirmDialog } from '../ui/confirm-dialog.tsx';

@@ -4,10 +4,11 @@ import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
 import { formatNumber, pluralize } from '../ui/format.ts';
 import { ageText } from '../ui/time.tsx';
 import { cx } from '../ui/cx.ts';
-import { formatList, NO_LEADER } from './page-strings.ts';
 import type { Arrow, Cell, CellState, Geometry, Lane, Picture } from './replication-layout.ts';
 import { layoutReplication, NARROW, WIDE } from './replication-layout.ts';
-import { NODE_STATE_LABELS, nodeLagText, REPLICA_ROLE_LABELS } from './strings.ts';
+import { NODE_STATE_LABELS, REPLICA_ROLE_LABELS, formatList, NO_LEADER } from './strings.ts';
+import { latencyText } from '../../lib/kernel/duration-text.ts';
+import { lagText } from '../shell/reads/strings.ts';
 
 const CELL_LABELS = {
   applied: 'applied: reads return it',
@@ -307,16 +308,9 @@ function Words({
             : `${group.leader} writes: it puts every change into the log that the database keeps, and all nodes read it from there. If ${group.leader} stops, another node goes on.`}
         </p>
       )}
-      {group.leader === null ? null : behind.length === 0 ? (
-        <p>
-          {silent.length === 0
-            ? 'All nodes are up to date, so they all return the same values.'
-            : 'All reachable nodes are up to date, so they return the same values.'}
-        </p>
-      ) : null}
       {behind.map(({ node, replica }) => (
         <p key={node.id} className="text-ink">
-          {node.id} is {pluralize(replica?.lagEntries ?? 0, 'entry', 'entries')} behind. Reads there that carry your version token wait for
+          {node.id} is {pluralize(replica?.lagEntries ?? 0, 'change', 'changes')} behind. Reads there that carry your version token wait for
           square {formatNumber(Math.min(seenIndex ?? group.commitIndex, group.commitIndex))}. Reads without it return older values.
         </p>
       ))}
@@ -334,13 +328,13 @@ function roleWord({ node, replica, fresh, ageMs }: Lane): string {
 }
 
 function lagWord({ replica, fresh }: Lane): string {
-  return nodeLagText(fresh ? (replica?.lagEntries ?? null) : null);
+  return lagText(fresh ? (replica?.lagEntries ?? null) : null);
 }
 
 function sinceWord({ node, replica, fresh, ageMs }: Lane): string {
   if (!fresh) return node.lastContactMs === null ? '' : `last contact ${ageText(Math.max(ageMs, node.lastContactMs))}`;
   if (replica === null || replica.lagMs === null || !(replica.lagEntries ?? 0)) return '';
-  return durationText(replica.lagMs);
+  return `for ${latencyText(replica.lagMs)}`;
 }
 
 function lagColour({ replica, fresh }: Lane): string {
@@ -361,8 +355,4 @@ function leaderText(leader: string, quorum: number, voters: number): string {
   return voters === 1
     ? `${leader} is the only node. A change is saved once it is on its disk.`
     : `${leader} leads: every change goes there first and is copied to the others. Once ${quorum} of ${voters} nodes have it on disk, it is committed: it survives the loss of any single machine.`;
-}
-
-function durationText(ms: number): string {
-  return ms < 1000 ? `for ${formatNumber(Math.round(ms))} ms` : `for ${formatNumber(Math.round(ms / 1000))} s`;
 }

@@ -1,5 +1,26 @@
-/** Texts of the status strip, which every page loads. Those that only the cluster page needs are in `page-strings.ts`. */
+import { nodeFailures } from '../../lib/contract/cluster-health.ts';
 import { formatNumber, pluralize } from '../ui/format.ts';
+
+export const STANDBY_HINT = 'If the cluster already has the maximum number of voting nodes, the new one remains a standby without a vote.';
+
+export const NO_LEADER =
+  'There is no leader right now, so nothing can be saved. The nodes elect one as soon as a majority can reach each other.';
+
+export function joiningTitle(node: string, replaces: string | null): string {
+  return replaces === null ? `${node} is joining` : `${node} is joining, to take the place of ${replaces}`;
+}
+
+export function formatList(all: readonly string[]): string {
+  return all.length === 0 ? 'none' : new Intl.ListFormat('en').format(all);
+}
+
+export function remainingVotersText(voters: number, spare: number): string {
+  return voters === 0
+    ? 'It is the only voting node: without it, there is no cluster.'
+    : spare === 0
+      ? `${pluralize(voters, 'voting node remains', 'voting nodes remain')}. That tolerates no node failures: if one stops, so does saving.`
+      : `${pluralize(voters, 'voting node remains', 'voting nodes remain')}. That tolerates ${nodeFailures(spare)}.`;
+}
 
 export const NODE_STATE_LABELS = { live: 'in contact', suspect: 'silent', unreachable: 'unreachable', joining: 'joining' } as const;
 
@@ -11,14 +32,6 @@ export const REPLICA_ROLE_LABELS = {
   'read-replica': 'read replica',
   quarantined: 'quarantined',
 } as const;
-
-export const VERDICT_LABELS = { healthy: 'Healthy', degraded: 'Degraded', unavailable: 'Unavailable' } as const;
-
-export const ALL_UP_TO_DATE = 'All nodes are connected and up to date.';
-
-export function nodeLagText(n: number | null): string {
-  return n === null ? 'lag unknown' : n === 0 ? 'up to date' : `${pluralize(n, 'entry', 'entries')} behind`;
-}
 
 export function leadershipText(n: number, groups: number): string {
   return n === 0 ? 'follows' : `leads ${formatNumber(n)} of ${formatNumber(groups)}`;

@@ -10,7 +10,7 @@ import { actionText } from '../audit/describe.ts';
 import { formatNumber } from '../ui/format.ts';
 import { Ago, Moment } from '../ui/time.tsx';
 import { cx } from '../ui/cx.ts';
-import { formatList } from './page-strings.ts';
+import { formatList } from './strings.ts';
 import type { TimelineItem } from './timeline.ts';
 import { timelineOf } from './timeline.ts';
 import { Panel } from '../ui/page.tsx';

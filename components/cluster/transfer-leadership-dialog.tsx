@@ -5,7 +5,8 @@ import type { ReactElement } from 'react';
 import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
 import { toast } from '../ui/toast.ts';
 import { useConsole } from '../shell/console-provider.tsx';
-import { NO_LEADER } from './page-strings.ts';
+import { NO_LEADER } from './strings.ts';
+import { writeFailure } from '../shell/writes/write-failure.ts';
 
 /** Time limit for a transfer of leadership. It is longer than any transfer may take. */
 const TRANSFER_MS = 15_000;
@@ -33,7 +34,7 @@ export function TransferDialog({ group, from, to, onClose }: TransferDialogProps
       submit="Make leader"
       submitting="Transferring"
       pending={transfer.isPending}
-      error={transfer.error === null ? null : { title: 'The request failed', body: transfer.error.message }}
+      error={writeFailure(transfer.error)}
       disabled={from === null}
       onSubmit={() => transfer.mutate()}
       onClose={onClose}

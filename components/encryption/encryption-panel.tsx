@@ -61,8 +61,9 @@ export function EncryptionPanel(): ReactElement {
           </Notice>
         ))}
         {isOn ? null : (
-          <>
-            <p>Values are stored unencrypted. To enable encryption, follow docs/guides/encryption.md:</p>
+          <details>
+            <summary className="cursor-pointer">Values are stored unencrypted</summary>
+            <p className="mt-2">To enable encryption, follow docs/guides/encryption.md:</p>
             <ol className="list-inside list-decimal">
               {SETUP_STEPS.map(([step, code]) => (
                 <li key={code}>
@@ -70,7 +71,7 @@ export function EncryptionPanel(): ReactElement {
                 </li>
               ))}
             </ol>
-          </>
+          </details>
         )}
         {showsWork ? (
           <p className="tnum">

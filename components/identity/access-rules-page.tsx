@@ -7,15 +7,15 @@ import { Suspense, useState } from 'react';
 import { RulesTable } from './rules-table.tsx';
 import { Button } from '../ui/button.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
-import { Page, Panel } from '../ui/page.tsx';
+import { Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import type { AccessRuleDocument, TryAccessRequest } from '../../lib/contract/schemas/people.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
-import { AccessTabs } from './access-tabs.tsx';
 import { useChangeRule } from './use-change-rule.ts';
+import { ConsolePage } from '../shell/console-page.tsx';
 
 const RuleDialog = lazyPart(async () => (await import('./rule-dialog.tsx')).RuleDialog);
 const TestAccessDialog = lazyPart(async () => (await import('./test-access-dialog.tsx')).TestAccessDialog);
@@ -45,10 +45,10 @@ export function AccessRulesPage(): ReactElement {
   const attempt = useMutation({ mutationFn: async (body: TryAccessRequest) => reader.client.accessRules.try(body) });
   const rules = list.data?.data.items;
   return (
-    <Page
+    <ConsolePage
       title="Access"
       lead="Roles for users and workload identities."
-      below={<AccessTabs current="rules" />}
+      read={list.data?.meta}
       actions={
         <>
           <Button onClick={() => (attempt.reset(), setTrying(true))}>Test rules</Button>
@@ -99,7 +99,7 @@ export function AccessRulesPage(): ReactElement {
             submitting="Deleting"
             danger
             pending={change.pending}
-            error={change.error === null ? null : { title: 'The request failed', body: change.error }}
+            error={change.error}
             onSubmit={() => change.submit({ name: removing.name, rule: null, revision: removing.revision, confirm: change.toConfirm })}
             onClose={() => setRemoving(null)}
           >
@@ -116,6 +116,6 @@ export function AccessRulesPage(): ReactElement {
           />
         ) : null}
       </Suspense>
-    </Page>
+    </ConsolePage>
   );
 }

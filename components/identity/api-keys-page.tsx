@@ -8,12 +8,11 @@ import { grantLines } from '../shell/grant-lines.ts';
 import { pluralize } from '../ui/format.ts';
 import { isInForce, isLastAdmin, sortKeys } from './key-state.ts';
 import { KeysTable } from './keys-table.tsx';
-import { FreshnessBadge } from '../shell/reads/freshness-badge.tsx';
 import { paths } from '../shell/paths.ts';
 import { useNow } from '../ui/time.tsx';
 import { Button } from '../ui/button.tsx';
 import { Notice } from '../ui/notice.tsx';
-import { Page, Panel } from '../ui/page.tsx';
+import { Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import type { ApiKey } from '../../lib/contract/model.ts';
 import { apiKeysQuery } from './queries.ts';
@@ -21,9 +20,9 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import type { FirstFailure } from '../shell/reads/read-state.ts';
 import { readState } from '../shell/reads/read-state.ts';
-import { AccessTabs } from './access-tabs.tsx';
 import { useCreateKey, useRevokeKey } from './use-keys.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
+import { ConsolePage } from '../shell/console-page.tsx';
 
 const LEAD = 'API keys for services and scripts. Each key has a role and can be limited to certain namespaces.';
 
@@ -59,11 +58,10 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
   const active = all.filter((key) => isInForce(key, nowMs));
   const over = all.length - active.length;
   return (
-    <Page
+    <ConsolePage
       title="Access"
       lead={LEAD}
-      below={<AccessTabs current="keys" />}
-      beside={list.data?.pages[0] === undefined ? null : <FreshnessBadge read={list.data.pages[0].meta} />}
+      read={list.data?.pages[0]?.meta}
       actions={
         <Button look="primary" onClick={() => (create.reset(), setCreating(true))}>
           <Plus aria-hidden />
@@ -118,7 +116,7 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
           />
         )}
       </Suspense>
-    </Page>
+    </ConsolePage>
   );
 }
 
@@ -127,7 +125,7 @@ export function NoAccess(): ReactElement {
   const { session } = useConsole();
   const { grants, key } = session;
   return (
-    <Page title="Access" lead={LEAD} below={<AccessTabs current="keys" />}>
+    <ConsolePage title="Access" lead={LEAD}>
       <div className="flex max-w-3xl flex-col gap-4">
         <Notice look="info" title="Only administrators can manage access">
           This needs the admin role for the whole cluster. Ask an administrator if you need more permissions.
@@ -146,6 +144,6 @@ export function NoAccess(): ReactElement {
           </div>
         </Panel>
       </div>
-    </Page>
+    </ConsolePage>
   );
 }

@@ -8,6 +8,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
+import { writeFailure } from '../shell/writes/write-failure.ts';
 
 /** Invites an administrator, and opens the invitation in this tab. */
 export function FirstAccountDialog({ onClose }: { readonly onClose: () => void }): ReactElement {
@@ -18,7 +19,7 @@ export function FirstAccountDialog({ onClose }: { readonly onClose: () => void }
     mutationFn: async (username: string) => {
       const { url } = (await idempotent(username, async (options) => client.users.invite({ username, role: 'admin' }, options))).data;
       if (url === null)
-        throw new Error(`${username} was created, but the link for their password was lost. Choose Reset password under Access, Users.`);
+        throw new Error(`${username} was created, but the link for their password was lost. Choose Reset password under Manage, Users.`);
       // The node may advertise another address than the one in this browser.
       const { pathname, hash } = new URL(url);
       location.assign(pathname + hash);
@@ -36,7 +37,7 @@ export function FirstAccountDialog({ onClose }: { readonly onClose: () => void }
       description="It administers the cluster. You choose its password next, and are then signed in with it."
       submit="Continue"
       pending={isPending || isSuccess}
-      error={error?.message ?? null}
+      error={writeFailure(error)}
       onSubmit={submit}
       onClose={onClose}
     >

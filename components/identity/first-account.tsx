@@ -11,7 +11,7 @@ import { lazyPart } from '../ui/lazy-part.ts';
 
 const FirstAccountDialog = lazyPart(async () => (await import('./first-account-dialog.tsx')).FirstAccountDialog);
 
-/** Offers an administrator who has signed in with an API key a user account, while the cluster has no user. */
+/** Offers an administrator who has signed in with an API key a user account, until a user has signed in. */
 export function FirstAccount(): ReactElement | null {
   const { reader, session } = useConsole();
   const [isOpen, setIsOpen] = useState(false);
@@ -22,7 +22,7 @@ export function FirstAccount(): ReactElement | null {
     staleTime: 0,
     queryFn: async ({ signal }) => {
       const { data: local } = await reader.client.users.list({ signal });
-      if (!local.enabled || local.items.length > 0) return false;
+      if (!local.enabled || local.items.some(({ state }) => state === 'active')) return false;
       return (await reader.client.people.list({ signal, limit: 1 }).page()).data.items.length === 0;
     },
   });
@@ -32,9 +32,7 @@ export function FirstAccount(): ReactElement | null {
       aria-label="First account"
       className="flex shrink-0 flex-wrap items-center gap-3 border-t border-accent/30 bg-accent-wash px-4 py-2 text-sm"
     >
-      <p className="min-w-48 flex-1">
-        You are signed in with an API key, which cannot approve changes. A user account can, and the audit log shows its name.
-      </p>
+      <p className="min-w-48 flex-1">You are signed in with an API key, which cannot approve changes.</p>
       <Button onClick={() => setIsOpen(true)}>Create your account</Button>
       <Suspense>{isOpen ? <FirstAccountDialog onClose={() => setIsOpen(false)} /> : null}</Suspense>
     </section>

@@ -8,14 +8,16 @@ import { scopeFault } from '../../lib/contract/scope.ts';
 import { usernameFault } from '../../lib/contract/users.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { RoleChoice } from './role-choice.tsx';
-import { Field, fieldText, TextArea, TextInput } from '../ui/field.tsx';
+import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
 import { scopeOf } from './key-state.ts';
-import { GROUPS_HINT, SCOPE_HINT } from './strings.ts';
+import { GROUPS_HINT } from './strings.ts';
+import { ScopeField } from './scope-field.tsx';
+import type { FormError } from '../ui/form-dialog.tsx';
 
 export interface InviteDialogProps {
   readonly pending: boolean;
-  readonly error: string | null;
+  readonly error: FormError | null;
   readonly onSubmit: (request: InviteUserRequest) => void;
   readonly onClose: () => void;
 }
@@ -45,7 +47,7 @@ export function InviteDialog({ pending, error, onSubmit, onClose }: InviteDialog
       submit="Create invitation"
       submitting="Creating"
       pending={pending}
-      error={error === null ? null : { title: 'The request failed', body: error }}
+      error={error}
       onSubmit={submit}
       onClose={onClose}
     >
@@ -56,9 +58,7 @@ export function InviteDialog({ pending, error, onSubmit, onClose }: InviteDialog
         {(control) => <TextInput {...control} name="name" autoComplete="off" maxLength={100} />}
       </Field>
       <RoleChoice value={role} none="Only what access rules grant" onChange={setRole} />
-      <Field label="Only in these namespaces (optional)" hint={SCOPE_HINT} error={faults.scope}>
-        {(control) => <TextArea {...control} name="scope" rows={2} disabled={role === ''} className="font-mono" spellCheck={false} />}
-      </Field>
+      <ScopeField error={faults.scope} disabled={role === ''} />
       {role === '' ? null : <RevealField />}
       <Field label="Groups (optional)" hint={GROUPS_HINT}>
         {(control) => <TextInput {...control} name="groups" spellCheck={false} />}

@@ -7,12 +7,13 @@ import { ROLES } from '../../lib/contract/model.ts';
 import { scopeFault } from '../../lib/contract/scope.ts';
 import type { CreateKeyRequest } from '../../lib/contract/schemas/access.ts';
 import { ROLE_LABELS } from '../shell/strings.ts';
-import { Field, fieldText, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
+import { Field, fieldText, NativeSelect, TextInput } from '../ui/field.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
 import type { Lifetime } from './key-state.ts';
 import { expiryOf, scopeOf } from './key-state.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
-import { SCOPE_HINT } from './strings.ts';
+import { ScopeField } from './scope-field.tsx';
+import type { FormError } from '../ui/form-dialog.tsx';
 
 const LIFETIME_LABELS = {
   never: 'never',
@@ -23,7 +24,7 @@ const LIFETIME_LABELS = {
   date: 'on a date',
 } as const;
 
-const ROLE_HINTS = { viewer: 'can read', editor: 'can read and change entries', admin: 'can do everything' } as const;
+const ROLE_HINTS = { viewer: 'can read', editor: 'can read and change values', admin: 'can do everything' } as const;
 
 type Choice = Role | 'backup';
 
@@ -31,7 +32,7 @@ export interface NewKeyDialogProps {
   /** Highest role of the user, if the key is their personal access token. */
   readonly ownerRole?: Role | undefined;
   readonly pending: boolean;
-  readonly error: string | null;
+  readonly error: FormError | null;
   readonly onSubmit: (request: CreateKeyRequest) => void;
   readonly onClose: () => void;
 }
@@ -41,7 +42,6 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
   const choices: readonly Choice[] = ownerRole === undefined ? [...ROLES, 'backup'] : ROLES.slice(0, ROLES.indexOf(ownerRole) + 1);
   const [role, setRole] = useState<Choice>(ownerRole ?? 'viewer');
   const [lifetime, setLifetime] = useState<Lifetime>(ownerRole === undefined ? 'never' : 'quarter');
-  const [scoped, setScoped] = useState(false);
   const [faults, setFaults] = useState<{ readonly name?: string; readonly scope?: string; readonly day?: string }>({});
 
   const submit = (form: FormData): void => {
@@ -73,7 +73,7 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
       submitting="Creating"
       noValidate
       pending={pending}
-      error={error === null ? null : { title: 'The request failed', body: error }}
+      error={error}
       onSubmit={submit}
       onClose={onClose}
     >
@@ -85,23 +85,11 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
         {(control) => <TextInput {...control} name="name" maxLength={100} spellCheck={false} autoCapitalize="none" />}
       </Field>
       <RoleChoice choices={choices} role={role} onChange={setRole} />
-      <Field
-        label="Only in these namespaces (optional)"
-        hint={role === 'admin' && scoped ? 'An admin key that is limited to namespaces cannot manage keys or cluster members.' : SCOPE_HINT}
+      <ScopeField
+        limitedHint={role === 'admin' ? 'An admin key that is limited to namespaces cannot manage keys or cluster members.' : undefined}
         error={faults.scope}
-      >
-        {(control) => (
-          <TextArea
-            {...control}
-            name="scope"
-            disabled={role === 'backup'}
-            rows={2}
-            className="font-mono"
-            spellCheck={false}
-            onChange={(event) => setScoped(event.target.value.trim() !== '')}
-          />
-        )}
-      </Field>
+        disabled={role === 'backup'}
+      />
       {role === 'backup' ? null : <RevealField />}
       <div className="flex flex-wrap gap-4">
         <Field label="Expires" className="min-w-36 flex-1">

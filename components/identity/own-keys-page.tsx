@@ -9,7 +9,7 @@ import { useNow } from '../ui/time.tsx';
 import { Button } from '../ui/button.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { Notice } from '../ui/notice.tsx';
-import { Page, Panel } from '../ui/page.tsx';
+import { Panel } from '../ui/page.tsx';
 import type { ApiKey } from '../../lib/contract/model.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
@@ -17,11 +17,12 @@ import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
-import { AccessTabs } from './access-tabs.tsx';
 import type { CreateOwnKeyRequest } from '../../lib/contract/schemas/access.ts';
+import { ConsolePage } from '../shell/console-page.tsx';
+import { writeFailure } from '../shell/writes/write-failure.ts';
 
 const LEAD =
-  'For the command line and scripts. A token acts as you, never exceeds your permissions, and is suspended after 30 days without a sign-in.';
+  'A personal access token lets scripts act as you. It never exceeds your permissions, and is suspended after 30 days without a sign-in.';
 
 const NewKeyDialog = lazyPart(async () => (await import('./new-key-dialog.tsx')).NewKeyDialog);
 const SecretDialog = lazyPart(async () => (await import('./secret-dialog.tsx')).SecretDialog);
@@ -61,16 +62,16 @@ export function OwnKeysPage(): ReactElement {
   const active = list.data?.data.items.filter((key) => isInForce(key, nowMs)) ?? [];
   if (!isPerson) {
     return (
-      <Page title="Personal access tokens" lead={LEAD} below={<AccessTabs current="own" />}>
+      <ConsolePage title="Access" lead={LEAD}>
         <Notice look="info" title="Sign in with SSO or a password to manage personal access tokens" />
-      </Page>
+      </ConsolePage>
     );
   }
   return (
-    <Page
-      title="Personal access tokens"
+    <ConsolePage
+      title="Access"
       lead={LEAD}
-      below={<AccessTabs current="own" />}
+      read={list.data?.meta}
       actions={
         <Button look="primary" onClick={() => (create.reset(), setCreating(true))}>
           New token
@@ -92,7 +93,7 @@ export function OwnKeysPage(): ReactElement {
           <NewKeyDialog
             ownerRole={session.role}
             pending={create.isPending}
-            error={create.error?.message ?? null}
+            error={writeFailure(create.error)}
             onSubmit={create.mutate}
             onClose={() => setCreating(false)}
           />
@@ -106,12 +107,12 @@ export function OwnKeysPage(): ReactElement {
             own={false}
             lastAdmin={false}
             pending={revoke.isPending}
-            error={revoke.error?.message ?? null}
+            error={writeFailure(revoke.error)}
             onRevoke={() => revoke.mutate(revoking.id)}
             onClose={() => setRevoking(null)}
           />
         )}
       </Suspense>
-    </Page>
+    </ConsolePage>
   );
 }

@@ -6,6 +6,7 @@ import { Ago } from '../ui/time.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
 import { InfoDialog } from '../ui/info-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
+import type { FormError } from '../ui/form-dialog.tsx';
 
 export interface RevokeDialogProps {
   readonly apiKey: ApiKey;
@@ -13,7 +14,7 @@ export interface RevokeDialogProps {
   /** Whether nobody could manage the cluster without this key. */
   readonly lastAdmin: boolean;
   readonly pending: boolean;
-  readonly error: string | null;
+  readonly error: FormError | null;
   readonly onRevoke: () => void;
   readonly onClose: () => void;
 }
@@ -39,7 +40,7 @@ export function RevokeDialog({ apiKey, own, lastAdmin, pending, error, onRevoke,
       submitting="Revoking"
       danger
       pending={pending}
-      error={error === null ? null : { title: 'The request failed', body: error }}
+      error={error}
       onSubmit={() => onRevoke()}
       onClose={onClose}
     >

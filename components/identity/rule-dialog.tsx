@@ -16,7 +16,8 @@ import { conditionText, readConditions } from '../../lib/contract/conditions.ts'
 import { scopeOf } from './key-state.ts';
 import { LOCAL_ISSUER, ruleNameFault } from '../../lib/contract/users.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
-import { SCOPE_HINT } from './strings.ts';
+import { ScopeField } from './scope-field.tsx';
+import type { FormError } from '../ui/form-dialog.tsx';
 
 export interface RuleDialogProps {
   /** Saved version of the rule; null for a new rule. */
@@ -24,7 +25,7 @@ export interface RuleDialogProps {
   /** Configured issuers. The first is filled in for a new rule. */
   readonly issuers: readonly string[];
   readonly pending: boolean;
-  readonly error: string | null;
+  readonly error: FormError | null;
   /** Whether the change would lock out the person who makes it, and so has to be confirmed. */
   readonly toConfirm: boolean;
   readonly onSubmit: (name: string, rule: PutAccessRuleRequest, confirmed: boolean) => void;
@@ -97,11 +98,7 @@ export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit,
       submit={toConfirm ? 'Save anyway' : widens.length > 0 ? 'Save rule and widen access' : 'Save rule'}
       submitting="Saving"
       pending={pending}
-      error={
-        error === null
-          ? null
-          : { title: toConfirm ? 'The rule was not saved' : 'The request failed', body: error, look: toConfirm ? 'warn' : 'bad' }
-      }
+      error={error && toConfirm ? { ...error, title: 'The rule was not saved', look: 'warn' } : error}
       onChange={(form) => setTyped(ruleOf(form))}
       onSubmit={submit}
       onClose={onClose}
@@ -178,18 +175,7 @@ function RuleFields({ kept, issuers, faults }: RuleFieldsProps): ReactElement {
           </NativeSelect>
         )}
       </Field>
-      <Field label="Only in these namespaces (optional)" hint={SCOPE_HINT} error={faults.scope}>
-        {(control) => (
-          <TextArea
-            {...control}
-            name="scope"
-            rows={2}
-            className="font-mono"
-            spellCheck={false}
-            defaultValue={rule?.namespaces?.join('\n')}
-          />
-        )}
-      </Field>
+      <ScopeField initial={rule?.namespaces} error={faults.scope} />
       <RevealField granted={rule?.reveal} />
       {issuer === LOCAL_ISSUER ? null : (
         <label className="flex min-h-6 cursor-pointer items-center gap-2 text-sm">

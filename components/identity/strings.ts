@@ -1,5 +1,3 @@
-export const SCOPE_HINT = 'One per line, including all namespaces below. */prod covers prod in every service. Leave empty for all.';
-
 export const GROUPS_HINT = 'Separated by commas, for access rules of the issuer local';
 
 export const USER_ACTION_LABELS = {

@@ -10,6 +10,8 @@ import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
+import { writeFailure } from '../shell/writes/write-failure.ts';
+import type { FormError } from '../ui/form-dialog.tsx';
 
 /** A change of a rule. `rule` is null if the rule is deleted. */
 export interface RuleChange {
@@ -23,7 +25,7 @@ export interface RuleChange {
 export interface ChangingRule {
   readonly pending: boolean;
   /** Why the last change was refused; null if it was not. */
-  readonly error: string | null;
+  readonly error: FormError | null;
   /** Whether the change would lock out the reader, and so has to be confirmed. */
   readonly toConfirm: boolean;
   readonly submit: (change: RuleChange) => void;
@@ -73,7 +75,7 @@ export function useChangeRule(onDone: () => void, onOvertaken: (now: AccessRuleD
       : 'Somebody else has just changed it. Cancel to see their version, or try again to replace it.';
   return {
     pending: isPending,
-    error: isConfmanError(error, 'version-conflict') ? conflict : (error?.message ?? null),
+    error: isConfmanError(error, 'version-conflict') ? { title: 'The rule was not saved', body: conflict } : writeFailure(error),
     toConfirm: isConfmanError(error, 'confirmation-needed'),
     submit: mutate,
     reset,

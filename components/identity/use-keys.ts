@@ -7,6 +7,8 @@ import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
+import { writeFailure } from '../shell/writes/write-failure.ts';
+import type { FormError } from '../ui/form-dialog.tsx';
 
 /** A key that was just created. Its secret is stored nowhere else. */
 export interface NewKey {
@@ -16,7 +18,7 @@ export interface NewKey {
 
 export interface CreatingKey {
   readonly pending: boolean;
-  readonly error: string | null;
+  readonly error: FormError | null;
   readonly created: NewKey | null;
   readonly submit: (request: CreateKeyRequest) => void;
   /** Deletes the secret permanently. */
@@ -42,7 +44,7 @@ export function useCreateKey(onCreated: () => void): CreatingKey {
   });
   return {
     pending: mutation.isPending,
-    error: mutation.error?.message ?? null,
+    error: writeFailure(mutation.error),
     created,
     submit: (request) => mutation.mutate(request),
     forget: () => {
@@ -55,7 +57,7 @@ export function useCreateKey(onCreated: () => void): CreatingKey {
 
 export interface RevokingKey {
   readonly pending: boolean;
-  readonly error: string | null;
+  readonly error: FormError | null;
   readonly submit: (id: string) => void;
   readonly reset: () => void;
 }
@@ -72,7 +74,7 @@ export function useRevokeKey(onRevoked: (id: string) => void): RevokingKey {
   });
   return {
     pending: mutation.isPending,
-    error: mutation.error?.message ?? null,
+    error: writeFailure(mutation.error),
     submit: (id) => mutation.mutate(id),
     reset: () => mutation.reset(),
   };

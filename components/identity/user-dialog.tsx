@@ -5,11 +5,12 @@ import type { LocalUser, ResetUserRequest } from '../../lib/contract/schemas/use
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
 import { GROUPS_HINT } from './strings.ts';
+import type { FormError } from '../ui/form-dialog.tsx';
 
 export interface UserDialogProps {
   readonly user: LocalUser;
   readonly pending: boolean;
-  readonly error: string | null;
+  readonly error: FormError | null;
   readonly onSubmit: (request: ResetUserRequest) => void;
   readonly onClose: () => void;
 }
@@ -29,7 +30,7 @@ export function UserDialog({ user, pending, error, onSubmit, onClose }: UserDial
       submit="Save user"
       submitting="Saving"
       pending={pending}
-      error={error === null ? null : { title: 'The request failed', body: error }}
+      error={error}
       onSubmit={submit}
       onClose={onClose}
     >

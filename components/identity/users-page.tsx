@@ -1,12 +1,13 @@
 'use client';
 
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
+import { KeyRound, LogOut, type LucideIcon, Pencil, Trash2 } from 'lucide-react';
 import type { ReactElement } from 'react';
-import { Suspense, useState } from 'react';
+import { Suspense, useEffect, useEffectEvent, useState } from 'react';
 import { grantLines } from '../shell/grant-lines.ts';
 import { USER_ACTION_LABELS } from './strings.ts';
 import { Button } from '../ui/button.tsx';
-import { Page, Panel } from '../ui/page.tsx';
+import { Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { toast } from '../ui/toast.ts';
@@ -18,13 +19,17 @@ import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
-import { AccessTabs } from './access-tabs.tsx';
 import type { Person } from '../../lib/contract/schemas/people.ts';
 import { LOCAL_ISSUER } from '../../lib/contract/users.ts';
 import { Ago } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { Table, tableStyle, Td, Th } from '../ui/table.tsx';
 import { CARDS_ON_PHONES } from './phone-table-style.ts';
+import { ConsolePage } from '../shell/console-page.tsx';
+import { paths } from '../shell/paths.ts';
+import { useAddress } from '../shell/navigation/use-address.ts';
+import { ActionsMenu } from '../shell/actions-menu.tsx';
+import { writeFailure } from '../shell/writes/write-failure.ts';
 
 const USER_STATE_LABELS = { invited: 'invited', 'invitation-expired': 'invitation expired' } as const;
 
@@ -92,6 +97,18 @@ function useUserChanges() {
   return { open, setOpen, invitation, setInvitation, removed, setRemoved, end, change, invite, update, revoke, confirmed, show };
 }
 
+/** Opens the dialog once if the address asks for it. `canInvite` is undefined while the page loads. */
+function useInviteLink(canInvite: boolean | undefined, open: () => void): void {
+  const { query, write } = useAddress();
+  const isAsked = query.get('invite') !== null && canInvite !== undefined;
+  const follow = useEffectEvent(() => {
+    write(paths.people);
+    if (canInvite === true) open();
+    else toast({ title: 'Local users are turned off. Give SSO users a role under Access rules' });
+  });
+  useEffect(() => (isAsked ? follow() : undefined), [isAsked]);
+}
+
 /** Page with all users, and their permissions under the current rules. */
 export function UsersPage(): ReactElement {
   const { client } = useConsole().reader;
@@ -105,11 +122,11 @@ export function UsersPage(): ReactElement {
   const { open, setOpen, invitation, setInvitation, removed, setRemoved, end, change, invite, update, revoke, confirmed, show } =
     useUserChanges();
   const people = list.data?.users;
+  useInviteLink(list.data?.canInvite, () => show('invite'));
   return (
-    <Page
+    <ConsolePage
       title="Access"
       lead="Local users, and everybody who has signed in with SSO."
-      below={<AccessTabs current="people" />}
       actions={
         list.data?.canInvite === true ? (
           <Button look="primary" onClick={() => show('invite')}>
@@ -134,14 +151,14 @@ export function UsersPage(): ReactElement {
       )}
       <Suspense>
         {open === null ? null : open === 'invite' ? (
-          <InviteDialog pending={change.isPending} error={change.error?.message ?? null} onSubmit={invite} onClose={() => setOpen(null)} />
+          <InviteDialog pending={change.isPending} error={writeFailure(change.error)} onSubmit={invite} onClose={() => setOpen(null)} />
         ) : open.action === 'role' && 'username' in open.user ? (
           <RoleDialog username={open.user.username} onClose={() => setOpen(null)} />
         ) : open.action === 'edit' && 'username' in open.user ? (
           <UserDialog
             user={open.user}
             pending={change.isPending}
-            error={change.error?.message ?? null}
+            error={writeFailure(change.error)}
             onSubmit={update.bind(null, open.user.username)}
             onClose={() => setOpen(null)}
           />
@@ -152,7 +169,7 @@ export function UsersPage(): ReactElement {
             submitting="Saving"
             danger
             pending={change.isPending}
-            error={change.error === null ? null : { title: 'The request failed', body: change.error.message }}
+            error={writeFailure(change.error)}
             onSubmit={() => confirmed(open.action, open.user)}
             onClose={() => setOpen(null)}
           >
@@ -170,7 +187,7 @@ export function UsersPage(): ReactElement {
         )}
         {removed === null || open !== null ? null : <LeftoversDialog {...removed} onRevoke={revoke} onClose={() => setRemoved(null)} />}
       </Suspense>
-    </Page>
+    </ConsolePage>
   );
 }
 
@@ -193,11 +210,11 @@ interface UsersTableProps {
 
 function UsersTable({ users, onAction }: UsersTableProps): ReactElement {
   const own = useConsole().session.actor.id;
-  const button = (action: UserAction, user: UserRow): ReactElement => (
-    <Button size="sm" onClick={() => onAction(action, user)} aria-label={`${USER_ACTION_LABELS[action]} of ${user.name}`}>
-      {USER_ACTION_LABELS[action]}
-    </Button>
-  );
+  const item = (action: UserAction, user: UserRow, Icon: LucideIcon) => ({
+    label: USER_ACTION_LABELS[action],
+    Icon,
+    onChoose: () => onAction(action, user),
+  });
   return (
     <Table label="Users" className={CARDS_ON_PHONES}>
       <thead>
@@ -227,11 +244,20 @@ function UsersTable({ users, onAction }: UsersTableProps): ReactElement {
             </Td>
             <Td>
               <div className="flex flex-wrap gap-1.5 md:justify-end">
-                {user.signedInAt === null ? null : button('end', user)}
-                {'username' in user ? button('role', user) : null}
-                {'username' in user ? button('edit', user) : null}
-                {'username' in user ? button('reset', user) : null}
-                {user.id === own ? null : button('remove', user)}
+                {'username' in user ? (
+                  <Button size="sm" onClick={() => onAction('role', user)} aria-label={`Change role of ${user.name}`}>
+                    {USER_ACTION_LABELS.role}
+                  </Button>
+                ) : null}
+                <ActionsMenu
+                  name={user.name}
+                  actions={[
+                    'username' in user && item('edit', user, Pencil),
+                    'username' in user && item('reset', user, KeyRound),
+                    user.signedInAt !== null && item('end', user, LogOut),
+                    user.id !== own && item('remove', user, Trash2),
+                  ]}
+                />
               </div>
             </Td>
           </tr>

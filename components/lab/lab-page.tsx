@@ -14,7 +14,7 @@ import { LAB_NAMESPACE } from './run.ts';
 import { Button } from '../ui/button.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
-import { Page, Panel } from '../ui/page.tsx';
+import { Panel } from '../ui/page.tsx';
 import { usePageKeys } from '../ui/page-keys.ts';
 import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
 import { placementQuery } from '../shell/queries/placement.ts';
@@ -25,6 +25,7 @@ import { useExperiment } from './use-experiment.ts';
 import type { Faults } from './use-faults.ts';
 import { useFaults } from './use-faults.ts';
 import { useMayAct } from '../shell/permissions.ts';
+import { ConsolePage } from '../shell/console-page.tsx';
 
 /** Maximum waiting time of a read. It is long enough to see what the read waits for, and to click the button that ends the wait. */
 const WAIT_MS = 10_000;
@@ -65,10 +66,7 @@ export function LabPage({ lab, via }: { readonly lab: boolean; readonly via: str
   });
 
   return (
-    <Page
-      title="Consistency lab"
-      lead="Write on one node, read on another right away, and see what happens: on this cluster, with measured times."
-    >
+    <ConsolePage title="Cluster" lead="Write on one node, read on another right away, and see what happens.">
       <div className="flex flex-col gap-4">
         {refused === null ? null : (
           <Notice look="info" title="You can look, but not run experiments">
@@ -93,7 +91,7 @@ export function LabPage({ lab, via }: { readonly lab: boolean; readonly via: str
         </Panel>
         <Cleaning />
       </div>
-    </Page>
+    </ConsolePage>
   );
 }
 
@@ -141,7 +139,7 @@ function LabFaults({
   if (!mayBreak)
     return (
       <Panel title="Inject faults">
-        <p className="text-sm text-ink-soft">This cluster runs in lab mode. Injecting faults requires an admin key.</p>
+        <p className="text-sm text-ink-soft">This cluster runs in lab mode. Only administrators inject faults.</p>
       </Panel>
     );
   return (

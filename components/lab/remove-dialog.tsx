@@ -8,6 +8,7 @@ import { toast } from '../ui/toast.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
+import { writeFailure } from '../shell/writes/write-failure.ts';
 
 /** Dialog that deletes the entries of the experiments. */
 export function RemoveDialog({ onClose }: { readonly onClose: () => void }): ReactElement {
@@ -35,7 +36,7 @@ export function RemoveDialog({ onClose }: { readonly onClose: () => void }): Rea
       submitting="Deleting"
       danger
       pending={removal.isPending}
-      error={removal.error === null ? null : { title: 'The request failed', body: removal.error.message }}
+      error={writeFailure(removal.error)}
       onSubmit={() => removal.mutate()}
       onClose={onClose}
     >

@@ -167,8 +167,8 @@ function failureOf(error: Error, planning: boolean): FormError {
   if (!planning && outcomeOf(error).kind === 'unknown')
     return {
       look: 'warn',
-      title: 'This may or may not have happened',
-      body: 'The response did not arrive in time. It is safe to try again: the change is never made twice.',
+      title: 'No response in time',
+      body: 'The change may have been made. It is safe to try again: it is never made twice.',
     };
   const problem = error instanceof ConfmanError ? error.problem : null;
   return { title: problem?.title ?? (planning ? 'The plan could not be made' : 'Nothing was changed'), body: sentence(error.message) };

@@ -7,6 +7,7 @@ import { Table, Td, Th } from '../ui/table.tsx';
 import { FromTo } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
 import { RangeText } from './range-text.tsx';
+import { latencyText } from '../../lib/kernel/duration-text.ts';
 
 /** Maximum number of moves that are shown. Older ones are in the audit. */
 const SHOWN_MAX = 20;
@@ -48,7 +49,7 @@ export function FinishedMovesTable({ ledger, marks, times }: DoneTableProps): Re
                   {told === undefined ? '–' : <Moment time={new Date(told.doneAtMs).toISOString()} />}
                 </Td>
                 <Td className="tnum text-right font-mono text-xs whitespace-nowrap">
-                  {told?.fenceMs === undefined || told.fenceMs === null ? '–' : `${formatNumber(told.fenceMs)} ms`}
+                  {told?.fenceMs === undefined || told.fenceMs === null ? '–' : latencyText(told.fenceMs)}
                 </Td>
               </tr>
             );

@@ -28,7 +28,7 @@ export function PlanView({ plan: { moves, rows, bytes }, marks }: PlanViewProps)
                   <RangeText range={move.range} />
                 </span>
                 <span className="tnum text-xs">
-                  {pluralize(move.namespaces, 'namespace', 'namespaces')}, {pluralize(move.entries, 'entry', 'entries')},{' '}
+                  {pluralize(move.namespaces, 'namespace', 'namespaces')}, {pluralize(move.entries, 'key', 'keys')},{' '}
                   {pluralize(move.rows, 'revision', 'revisions')}, {bytesText(move.bytes)}
                 </span>
               </li>

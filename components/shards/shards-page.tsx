@@ -6,7 +6,6 @@ import type { ReactElement } from 'react';
 import { Suspense, useMemo, useState } from 'react';
 import { SHARDS_LEVEL } from '../../lib/contract/command-levels.ts';
 import { useAddress } from '../shell/navigation/use-address.ts';
-import { FreshnessBadge } from '../shell/reads/freshness-badge.tsx';
 import { formatNumber } from '../ui/format.ts';
 import { FinishedMovesTable } from './finished-moves-table.tsx';
 import { GroupsPanel } from './groups-panel.tsx';
@@ -18,7 +17,7 @@ import { isAlone, underWay } from './preconditions.ts';
 import { Button } from '../ui/button.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { Notice } from '../ui/notice.tsx';
-import { Page, Panel } from '../ui/page.tsx';
+import { Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { namespaceFault } from '../../lib/contract/names.ts';
 import type { Registry } from '../../lib/contract/schemas/shards.ts';
@@ -33,6 +32,7 @@ import type { ShardAction } from './shard-dialog.tsx';
 import { MapPanel } from './map-panel.tsx';
 import { PlacementPanel } from './placement-panel.tsx';
 import { useMayAct } from '../shell/permissions.ts';
+import { ConsolePage } from '../shell/console-page.tsx';
 
 const ShardDialog = lazyPart(async () => (await import('./shard-dialog.tsx')).ShardDialog);
 
@@ -55,19 +55,10 @@ export function ShardsPage({ failure }: { readonly failure: FirstFailure | null 
   const namespace = asked !== null && namespaceFault(asked) === null ? asked : null;
   const alone = registry !== null && isAlone(registry);
   return (
-    <Page
-      title="Shards"
+    <ConsolePage
+      title="Cluster"
       lead="Which Raft group stores which namespaces."
-      beside={
-        registry === null || read.data === undefined ? null : (
-          <>
-            <FreshnessBadge read={read.data.meta} />
-            <span className="tnum text-xs text-ink-faint" title="Increases with every change to groups and routes">
-              epoch {formatNumber(registry.epoch)}
-            </span>
-          </>
-        )
-      }
+      read={read.data?.meta}
       actions={
         registry === null || !mayAct || alone ? null : (
           <Button look="primary" onClick={() => setWork({ kind: 'create' })}>
@@ -93,7 +84,11 @@ export function ShardsPage({ failure }: { readonly failure: FirstFailure | null 
             <SkeletonLines lines={8} />
           </Panel>
         ) : null}
-        {registry === null ? <PlacementPanel namespace={namespace} marks={marks} /> : null}
+        {registry === null ? (
+          <PlacementPanel namespace={namespace} marks={marks} />
+        ) : alone ? null : (
+          <p className="text-xs text-ink-faint">Routing epoch {formatNumber(registry.epoch)}</p>
+        )}
       </div>
       {work === null || registry === null ? null : (
         <Suspense>
@@ -106,7 +101,7 @@ export function ShardsPage({ failure }: { readonly failure: FirstFailure | null 
           />
         </Suspense>
       )}
-    </Page>
+    </ConsolePage>
   );
 }
 

@@ -51,6 +51,7 @@ export const paths = {
   access: '/access',
   accessRules: '/access/rules',
   people: '/access/people',
+  invite: '/access/people?invite',
   ownKeys: '/access/mine',
   /** Reference of the API. `/api` is the API itself. */
   reference: '/reference',

@@ -1,7 +1,7 @@
 export const FORMAT_LABELS = { json: 'JSON', slack: 'Slack' } as const;
 
 export const TOPIC_LABELS: Readonly<Record<string, string>> = {
-  entries: 'Entries',
+  entries: 'Values',
   requests: 'Change requests',
   rollouts: 'Rollouts',
   policies: 'Policies',

@@ -1,6 +1,7 @@
 'use client';
 
 import { useMutation } from '@tanstack/react-query';
+import { KeyRound, Pencil, Trash2 } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { Badge, type Tone } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
@@ -11,6 +12,7 @@ import { Deliveries, resultOf } from './deliveries.tsx';
 import type { Webhook } from '../../lib/contract/schemas/webhooks.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { FORMAT_LABELS, TOPIC_LABELS } from './strings.ts';
+import { ActionsMenu } from '../shell/actions-menu.tsx';
 
 const STATE_LABELS = {
   active: 'Active',
@@ -69,15 +71,14 @@ export function WebhookCard({ hook, onOpen, onChanged }: WebhookCardProps): Reac
           <Button size="sm" look="quiet" onClick={() => pause.mutate(!paused)}>
             {paused ? 'Resume' : 'Pause'}
           </Button>
-          <Button size="sm" look="quiet" onClick={() => onOpen('edit')}>
-            Edit
-          </Button>
-          <Button size="sm" look="quiet" onClick={() => onOpen('rotate')}>
-            Rotate secret
-          </Button>
-          <Button size="sm" look="quiet" onClick={() => onOpen('delete')}>
-            Delete
-          </Button>
+          <ActionsMenu
+            name={name}
+            actions={[
+              { label: 'Edit', Icon: Pencil, onChoose: () => onOpen('edit') },
+              { label: 'Rotate secret', Icon: KeyRound, onChoose: () => onOpen('rotate') },
+              { label: 'Delete', Icon: Trash2, onChoose: () => onOpen('delete') },
+            ]}
+          />
         </div>
       }
     >

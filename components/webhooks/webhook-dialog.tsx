@@ -4,16 +4,18 @@ import type { ReactElement } from 'react';
 import { useState } from 'react';
 import type { PutWebhookRequest, Webhook } from '../../lib/contract/schemas/webhooks.ts';
 import { DEFAULT_TOPICS, WEBHOOK_FORMATS, WEBHOOK_TOPICS } from '../../lib/contract/webhooks.ts';
-import { Field, fieldText, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
+import { Field, fieldText, NativeSelect, TextInput } from '../ui/field.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
 import { FORMAT_LABELS, TOPIC_LABELS } from './strings.ts';
+import { ScopeField } from '../identity/scope-field.tsx';
+import type { FormError } from '../ui/form-dialog.tsx';
 
 export interface WebhookDialogProps {
   /** Null for a new webhook. */
   readonly hook: Webhook | null;
   readonly pending: boolean;
-  readonly error: string | null;
+  readonly error: FormError | null;
   readonly onSubmit: (name: string, body: PutWebhookRequest) => void;
   readonly onClose: () => void;
 }
@@ -23,7 +25,7 @@ export function WebhookDialog({ hook, pending, error, onSubmit, onClose }: Webho
   const [batch, setBatch] = useState(hook?.batch ?? false);
   const submit = (form: FormData): void => {
     const url = fieldText(form, 'url');
-    const namespaces = fieldText(form, 'namespaces').match(/[^\s,]+/g) ?? [];
+    const namespaces = fieldText(form, 'scope').match(/[^\s,]+/g) ?? [];
     const format = fieldText(form, 'format') as Webhook['format'];
     // Only a change is sent, because a node of the previous release refuses the field.
     const batching = batch === (hook?.batch ?? false) ? {} : { batch };
@@ -35,7 +37,7 @@ export function WebhookDialog({ hook, pending, error, onSubmit, onClose }: Webho
       submit="Save"
       submitting="Working…"
       pending={pending}
-      error={error === null ? null : { title: 'The request failed', body: error }}
+      error={error}
       onSubmit={submit}
       onClose={onClose}
     >
@@ -76,18 +78,7 @@ export function WebhookDialog({ hook, pending, error, onSubmit, onClose }: Webho
       <CheckField checked={batch} onChange={setBatch}>
         One event per batch, instead of one per key
       </CheckField>
-      <Field label="Namespaces" hint="One per line, such as shop or */prod. Leave empty for all.">
-        {(control) => (
-          <TextArea
-            {...control}
-            name="namespaces"
-            rows={2}
-            className="font-mono"
-            spellCheck={false}
-            defaultValue={hook?.namespaces.join('\n')}
-          />
-        )}
-      </Field>
+      <ScopeField initial={hook?.namespaces} />
     </FormDialog>
   );
 }

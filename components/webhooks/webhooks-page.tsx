@@ -6,7 +6,6 @@ import type { ReactElement } from 'react';
 import { Suspense, useState } from 'react';
 import { Button } from '../ui/button.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
-import { Page } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import type { WriteOptions } from '../../lib/client/types.ts';
 import type { Webhook, WebhookChange } from '../../lib/contract/schemas/webhooks.ts';
@@ -17,6 +16,8 @@ import { keys } from '../shell/queries/keys.ts';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
 import { WebhookCard } from './webhook-card.tsx';
+import { ConsolePage } from '../shell/console-page.tsx';
+import { writeFailure } from '../shell/writes/write-failure.ts';
 
 const CONFIRMATIONS = {
   rotate: {
@@ -64,9 +65,10 @@ export function WebhooksPage(): ReactElement {
   };
   const hooks = list.data?.data.items;
   return (
-    <Page
+    <ConsolePage
       title="Webhooks"
       lead="Notify Slack, a pipeline or your own service of changes. Events never contain values."
+      read={list.data?.meta}
       actions={
         <Button look="primary" onClick={() => show({ kind: 'edit', hook: null })}>
           <Plus aria-hidden />
@@ -87,7 +89,7 @@ export function WebhooksPage(): ReactElement {
           <WebhookDialog
             hook={open.hook}
             pending={change.isPending}
-            error={change.error?.message ?? null}
+            error={writeFailure(change.error)}
             onSubmit={(name, body) =>
               change.mutate([
                 [name, body, open.hook?.revision],
@@ -108,7 +110,7 @@ export function WebhooksPage(): ReactElement {
             submitting="Working…"
             danger={open.kind === 'delete'}
             pending={change.isPending}
-            error={change.error === null ? null : { title: 'The request failed', body: change.error.message }}
+            error={writeFailure(change.error)}
             onSubmit={() =>
               change.mutate([
                 [open.kind, open.hook.name, open.hook.revision],
@@ -129,6 +131,6 @@ export function WebhooksPage(): ReactElement {
           />
         ) : null}
       </Suspense>
-    </Page>
+    </ConsolePage>
   );
 }

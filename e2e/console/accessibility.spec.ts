@@ -56,14 +56,14 @@ test('has menus, popovers and dialogs that everybody can use', async ({ as, api,
   // It fades out: the next one opens when it is gone.
   await expect(page.getByRole('menu')).toHaveCount(0);
 
-  await shell.reading.click();
+  await page.getByRole('button', { name: 'Manage' }).click();
   await expect(page.getByRole('menu')).toBeVisible();
   await expectAccessible(page, 'menu');
   await page.keyboard.press('Escape');
   // It fades out: the next one opens when it is gone.
   await expect(page.getByRole('menu')).toHaveCount(0);
 
-  await page.getByRole('button', { name: 'Status of all nodes' }).click();
+  await shell.openReadSettings();
   await expect(page.getByRole('dialog')).toBeVisible();
   await expectAccessible(page, 'dialog');
   await page.keyboard.press('Escape');

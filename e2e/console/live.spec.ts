@@ -45,7 +45,7 @@ test('says that the stream is lost, and recovers', async ({ as, api, namespace }
 
   await page.route('**/api/v1/events*', (route) => route.fulfill({ status: 503, body: '' }));
   await page.reload();
-  await expect(shell.strip).toContainText('stream lost');
+  await expect(shell.strip).toContainText('Connection lost');
   await api.client.config.put(namespace, 'shared', { value: 'two' });
   await page.unroute('**/api/v1/events*');
   await expect(shell.strip).toContainText('live');

@@ -133,7 +133,12 @@ test('a viewer of one environment sees only that column, read-only', async ({ as
   await expect(page.getByRole('columnheader')).toHaveText(['Key', 'prodRead-only']);
   await expect(page.getByRole('cell')).toHaveText(['5']);
   await expect(page.getByRole('button', { name: /^(?:New key|Change pool)/ })).toHaveCount(0);
-  await expect(page.getByRole('navigation', { name: 'Main' })).not.toContainText(/Cluster|Shards/);
+  await expect(page.getByRole('navigation', { name: 'Main' }).getByRole('link')).toHaveText([
+    'Configuration',
+    'Requests',
+    'Audit',
+    'Cluster',
+  ]);
   await page.getByRole('button', { name: 'Status of all nodes' }).click();
   await expect(page.getByRole('link', { name: 'Open the cluster page' })).toBeVisible();
 });

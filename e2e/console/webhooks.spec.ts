@@ -4,6 +4,7 @@ import { WebhookReceiver } from '../../server/features/webhooks/testing/webhook-
 import { expect, test } from '../support/fixtures.ts';
 import { expectUsableEverywhere } from '../support/appearance.ts';
 import { uniqueName } from '../support/names.ts';
+import { Shell } from '../pages/shell.ts';
 
 // The test submits an invalid URL on purpose.
 test.use({ tolerated: /status of 400/ });
@@ -48,7 +49,7 @@ test(
     await expect(dialog).toContainText(`"namespace": "${name}"`);
     await page.keyboard.press('Escape');
 
-    await card.getByRole('button', { name: 'Edit' }).click();
+    await new Shell(page).act(name, 'Edit');
     await dialog.getByRole('combobox', { name: 'Format' }).selectOption('Slack');
     await dialog.getByLabel('One event per batch').check();
     await dialog.getByLabel('Reveals and refusals').check();
@@ -60,7 +61,7 @@ test(
     await card.getByRole('button', { name: 'Resume' }).click();
     await card.getByRole('button', { name: 'Pause' }).click();
     await expect(card.getByRole('heading')).toContainText('Paused');
-    await card.getByRole('button', { name: 'Delete' }).click();
+    await new Shell(page).act(name, 'Delete');
     await dialog.getByRole('button', { name: 'Delete' }).click();
     await expect(card).toHaveCount(0);
   },

@@ -101,7 +101,7 @@ test('Settings, access and webhooks show what their node has not applied', async
   await page.getByRole('radio', { name: 'Viewer' }).check();
   await click(page, 'Save role');
   await expect(page.getByRole('row', { name })).toContainText('Viewer');
-  await click(page, `Remove access of ${name}`);
+  await new Shell(page).act(name, 'Remove access');
   await click(page, 'Remove access');
   await expect(main).not.toContainText(name);
 
@@ -114,7 +114,7 @@ test('Settings, access and webhooks show what their node has not applied', async
   await done();
   await click(page, 'Pause');
   await expect(main).toContainText('Paused');
-  await click(page, 'Delete');
+  await new Shell(page).act(name, 'Delete');
   await dialog.getByRole('button', { name: 'Delete' }).click();
   await expect(main).not.toContainText(name);
 });
@@ -172,14 +172,14 @@ test('after a lost response, a retry creates nothing twice and says that the sec
       await route.abort();
     });
     await click(page, button);
-    await expect(dialog).toContainText('may have been made');
+    await expect(dialog).toContainText('may have been made. Check whether it was saved');
     await heal();
     // A refusal of the retry says nothing about the first attempt.
     heal = await onWrites(page, path, refuse);
     const refused = page.waitForResponse((response) => response.status() === 503);
     await click(page, button);
     await refused;
-    await expect(dialog).toContainText('may have been made');
+    await expect(dialog).toContainText('may have been made. Check whether it was saved');
     await heal();
     await click(page, button);
   };

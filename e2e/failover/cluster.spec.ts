@@ -1,6 +1,7 @@
 import { ClusterPage } from '../pages/cluster-page.ts';
 import { expect } from '../support/fixtures.ts';
 import { test } from '../support/processes.ts';
+import { Shell } from '../pages/shell.ts';
 
 test('draws a follower that lags, and says what a token does about it', async ({ as, api, namespace }) => {
   const { follower, leader } = await api.roles();
@@ -11,8 +12,8 @@ test('draws a follower that lags, and says what a token does about it', async ({
   await api.holdApply(follower, true);
   try {
     for (let count = 1; count <= 3; count += 1) await api.client.config.put(namespace, 'counter', { value: String(count), type: 'number' });
-    await expect(cluster.picture).toHaveAccessibleName(new RegExp(`${follower} is follower, (?:[3-9]|\\d\\d) entries behind`));
-    await expect(page.getByText(/carry your version token wait for square/)).toBeVisible();
+    await expect(cluster.picture).toHaveAccessibleName(new RegExp(`${follower} is follower, (?:[3-9]|\\d\\d) changes behind`));
+    await expect(page.getByText(new RegExp(`^${follower} is .* carry your version token wait for square`))).toBeVisible();
   } finally {
     await api.holdApply(follower, false);
   }
@@ -24,7 +25,9 @@ test('hands leadership over from the page, by keyboard', async ({ as, api }) => 
   const page = await as('admin');
   const cluster = new ClusterPage(page);
   await cluster.open();
-  await cluster.makeLeader(follower).focus();
+  await expect(new Shell(page).strip).toContainText('live');
+  await cluster.actions(follower).press('Enter');
+  await page.getByRole('menuitem', { name: 'Make leader' }).focus();
   await page.keyboard.press('Enter');
   await expect(cluster.dialog).toContainText('Nothing is lost');
   // The way out has the focus; the deed is one tab further.
@@ -45,6 +48,8 @@ test('tells that nothing can be saved without a quorum, and recovers', async ({ 
   await api.cutAll(true);
   try {
     await expect(cluster.verdict('Unavailable')).toContainText('has no leader');
+    await expect(cluster.verdict('Unavailable')).toContainText('Cannot save: 2 of 3 nodes are unreachable');
+    await expect(cluster.verdict('Unavailable')).not.toContainText('Tolerates');
     await expect(cluster.picture).toHaveAccessibleName(/no node leads/);
   } finally {
     await api.cutAll(false);

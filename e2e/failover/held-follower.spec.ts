@@ -52,8 +52,9 @@ test(
       const paint = async (): Promise<string> => (await page.context().request.get(`${url}${paths.entry(namespace, 'limit')}`)).text();
       await expect.poll(paint).toContain(`waiting for ${version}`);
       await entry.open(namespace, 'limit', url);
-      await expect(entry.waiting).toContainText(`${follower} is at`);
-      await expect(entry.waiting).toContainText(`waiting for ${version}`);
+      await expect(entry.waiting).toHaveText(new RegExp(`^${follower} is \\d+ changes? behind$`));
+      await page.getByText('Versions', { exact: true }).click();
+      await expect(page.getByText(`waiting for ${version}`)).toBeVisible();
       await expect(entry.editor).toHaveCount(0);
       await page.reload();
       await expect(entry.waiting).toBeVisible();
@@ -211,7 +212,8 @@ test('reads from the leader after one click, on every page, until its node has c
   const expectLagsToAgree = async (...places: readonly Locator[]): Promise<void> =>
     expect(async () => {
       const [lag] = /^[1-9]\d*/.exec((await shell.lag.innerText()).trim()) ?? ['none'];
-      for (const place of places) expect(await place.innerText()).toMatch(new RegExp(`commit lag ${lag}\\b`, 'i'));
+      for (const place of places)
+        expect(await place.innerText()).toMatch(new RegExp(`commit lag ${lag}\\b|is ${lag} changes? behind`, 'i'));
     }).toPass({ timeout: 30_000 });
   const notice = page.getByRole('status').filter({ has: entry.waiting });
   await service.edit('limit in prod', 'current');
@@ -220,6 +222,7 @@ test('reads from the leader after one click, on every page, until its node has c
     await service.review.click();
     await service.save.click();
     await expectLagsToAgree(entry.freshness, notice);
+    await expect(entry.waiting).toContainText('Your change is saved.');
     await page.screenshot({ path: info.outputPath('saved.png') });
     await page.reload();
     await expectLagsToAgree(notice);
@@ -231,7 +234,7 @@ test('reads from the leader after one click, on every page, until its node has c
     await expect(detour).toBeVisible();
     await expectAccessible(page);
     await page.screenshot({ path: info.outputPath('leader.png') });
-    const waited = await watchFor(page, 'waiting for');
+    const waited = await watchFor(page, 'as soon as the node has caught up');
     const pages = [paths.namespace(prod), paths.entry(prod, 'limit'), paths.history(prod, 'limit'), paths.compare(dev, prod)];
     for (const path of [...pages, paths.search('limit', 'key')]) {
       await follow(page, path);
@@ -304,8 +307,8 @@ test('shows the commit lag as it grows and shrinks', async ({ as, api, namespace
   try {
     for (let count = 1; count <= 5; count += 1) await api.client.config.put(namespace, 'counter', { value: String(count), type: 'number' });
     // The cluster writes entries of its own meanwhile, such as the use of keys.
-    await expect(shell.lag).toHaveText(/(?:[5-9]|\d\d+) entries/);
-    await expect(shell.node(follower)).toHaveAccessibleName(/(?:[5-9]|\d\d+) entries behind/);
+    await expect(shell.lag).toHaveText(/(?:[5-9]|\d\d+) changes behind/);
+    await expect(shell.node(follower)).toHaveAccessibleName(/(?:[5-9]|\d\d+) changes behind/);
   } finally {
     await api.holdApply(follower, false);
   }

@@ -71,7 +71,7 @@ test('tells a viewer why the experiment is not for him, and everybody may look',
   await lab.open();
   await expect(page.getByText('You can look, but not run experiments')).toBeVisible();
   await expect(lab.run).toHaveAttribute('aria-disabled', 'true');
-  await expect(page.getByText('requires an admin key')).toBeVisible();
+  await expect(page.getByText('Only administrators inject faults')).toBeVisible();
 });
 
 test('runs by keyboard alone, and is cleaned up from the page', async ({ as, api }) => {

@@ -2,6 +2,7 @@ import type { Page } from '@playwright/test';
 import { createClient } from '../../lib/client/create-client.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
+import { Shell } from '../pages/shell.ts';
 
 const PASSWORD = ' correct horse battery ';
 
@@ -37,7 +38,7 @@ test('an administrator signs in by link, invites a user, ends their session and 
   // Browsers offer no clipboard API on plain HTTP.
   await page.evaluate(() => Object.defineProperty(navigator, 'clipboard', { value: undefined }));
   await click(page, 'Copy link and close');
-  await click(page, 'Edit groups of ana');
+  await new Shell(page).act('ana', 'Edit groups');
   await page.getByLabel('Groups').and(page.getByRole('textbox')).press('Control+V');
   await expect(page.getByLabel('Groups').and(page.getByRole('textbox'))).toHaveValue(invitation);
   await click(page, 'Cancel');
@@ -72,9 +73,9 @@ test('an administrator signs in by link, invites a user, ends their session and 
   await page.goto(`${url}/access/rules`);
   await expect(page.getByRole('button', { name: 'Edit user-ana' })).toBeInViewport({ ratio: 1 });
   await page.goto(`${url}/access/people`);
-  await expect(page.getByRole('button', { name: 'End sessions of ana' })).toBeInViewport({ ratio: 1 });
+  await expect(page.getByRole('button', { name: 'Actions for ana' })).toBeInViewport({ ratio: 1 });
   await expectAccessible(page);
-  await click(page, 'End sessions of ana');
+  await new Shell(page).act('ana', 'End sessions');
   const signedOut = ana.getByRole('dialog', { name: 'Signed out' });
   await expect(signedOut).toBeVisible();
   const tab = await ana.context().newPage();
@@ -91,13 +92,13 @@ test('an administrator signs in by link, invites a user, ends their session and 
   await page.getByRole('radio', { name: 'Viewer' }).check();
   await click(page, 'Save role');
   await expect(page.getByRole('cell', { name: 'Viewer in */prod' })).toBeVisible();
-  await click(page, 'Edit groups of ana');
+  await new Shell(page).act('ana', 'Edit groups');
   await page.getByLabel('Groups').and(page.getByRole('textbox')).fill('leads');
   await click(page, 'Save user');
   await expect(page.getByRole('cell', { name: /Admin\w* everywhere/ })).toBeVisible();
   const created = await ana.request.post(`${url}/api/v1/keys`, { data: { name: 'spare', role: 'admin' }, headers: { origin: url } });
   const spare = createClient({ endpoints: [url], key: ((await created.json()) as { secret: string }).secret });
-  await click(page, 'Remove access of ana');
+  await new Shell(page).act('ana', 'Remove access');
   await click(page, 'Remove access');
   const left = page.getByRole('dialog', { name: 'ana is removed, but left these behind' });
   await expect(left).toContainText('API key spare');
@@ -118,6 +119,8 @@ test('the first administrator creates an account, and is signed in with it', asy
   try {
     const { url } = empty.nodes[0]!;
     await page.request.post(`${url}/api/v1/session`, { data: { key: empty.adminKey }, headers: { origin: url } });
+    // As in the demo, an invited user has not signed in yet.
+    await createClient({ endpoints: [url], key: empty.adminKey }).users.invite({ username: 'invited', role: 'editor' });
     await page.goto(url);
     await click(page, 'Create your account');
     await page.getByLabel('Username').fill('root');

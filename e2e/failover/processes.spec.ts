@@ -76,8 +76,8 @@ test('loses nothing that is typed when the node of its page is killed, and goes 
   await expect(shell.strip).toContainText('live');
   try {
     await processes.node(leader).kill();
-    await expect(shell.strip).toContainText('stream lost', LONG);
-    await expect(shell.strip).toContainText('Unknown');
+    await expect(shell.strip).toContainText('Connection lost', LONG);
+    await expect(shell.strip).not.toContainText('Healthy');
     await entry.editor.click();
     await page.keyboard.press('ControlOrMeta+End');
     await page.keyboard.insertText(' and while it was gone');
@@ -130,7 +130,7 @@ test('lets a node in, gives it a new disk, and removes it for good', async ({ as
     ['Demote', 'read replica'],
     ['Promote', 'follower'],
   ] as const) {
-    await page.getByRole('button', { name: `${verb} ${id}` }).click();
+    await new Shell(page).act(id, verb);
     await cluster.dialog.getByRole('button', { name: verb }).click();
     await expect(cluster.replica(id)).toContainText(role, LONG);
   }
@@ -139,7 +139,7 @@ test('lets a node in, gives it a new disk, and removes it for good', async ({ as
   await processes.node(id).kill();
   await processes.node(id).wipe();
   await expect(cluster.verdict('Degraded')).toContainText(`Node ${id} does not respond`, LONG);
-  await cluster.replaceNode(id).click();
+  await new Shell(page).act(id, 'Replace');
   await expect(cluster.dialog.getByRole('radio', { name: /^The same node with an empty disk/ })).toBeChecked();
   await expect(cluster.dialog).toContainText('Never start the node with its old disk again');
   await expectAccessible(page, 'dialog');
@@ -151,7 +151,7 @@ test('lets a node in, gives it a new disk, and removes it for good', async ({ as
   await cluster.dialog.getByRole('button', { name: 'Close' }).last().click();
   await expect(cluster.verdict('Healthy')).toBeVisible(LONG);
 
-  await cluster.removeNode(id).click();
+  await new Shell(page).act(id, 'Remove');
   await expect(cluster.dialog).toContainText('3 voting nodes remain. That tolerates 1 node failure');
   await expect(cluster.dialog.getByRole('button', { name: 'Remove' })).toHaveAttribute('aria-disabled', 'true');
   await cluster.dialog.getByRole('textbox', { name: `Type ${id} to confirm` }).fill(id);
@@ -169,5 +169,5 @@ test('offers no change of the members to those who may not make one', async ({ a
   await cluster.open();
   await expect(cluster.table('Nodes')).toContainText('n1');
   await expect(cluster.addNode).toHaveCount(0);
-  await expect(cluster.removeNode('n1')).toHaveCount(0);
+  await expect(cluster.actions('n1')).toHaveCount(0);
 });

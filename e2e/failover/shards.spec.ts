@@ -58,9 +58,9 @@ test('moves a prefix with its plan first, and shows it done with its fence', { t
   await shards.dialog.getByRole('combobox', { name: 'To group' }).selectOption('payments');
   await shards.confirm('Show the plan');
   await expect(shards.plan).toContainText('teams/payments and below');
-  await expect(shards.plan).toContainText('1 namespace, 1 entry, 1 revision');
+  await expect(shards.plan).toContainText('1 namespace, 1 key, 1 revision');
   await shards.confirm('Add route');
-  await expect(shards.done.getByRole('row', { name: /default.*payments.*ms$/ })).toBeVisible(LONG);
+  await expect(shards.done.getByRole('row', { name: /default.*payments.*\d m?s$/ })).toBeVisible(LONG);
   await expect(shards.moves).toHaveCount(0);
   await expect(shards.route('teams/payments')).toContainText('payments');
   await expect(page.getByText('It matches the route teams/payments.')).toBeVisible();
@@ -143,10 +143,11 @@ test(
     await expect(cluster.table('Raft groups').getByRole('row', { name: /^Show the group lonely n3/ })).toBeVisible(LONG);
     await processes.node('n3').kill();
     try {
-      await expect(cluster.verdict('Unavailable')).toContainText('Changes in group lonely cannot be saved right now', LONG);
-      await expect(shell.strip).toContainText('Unavailable in lonely');
+      await expect(cluster.verdict('Unavailable')).toContainText('Cannot save in group lonely', LONG);
+      await expect(shell.strip).toContainText('Unavailable');
       await page.goto(paths.audit);
       await expect(page.getByText('no replica of the group lonely')).toBeVisible(LONG);
+      await expect(shell.replication).toContainText('Cannot save in group lonely');
       await expect(page.getByRole('table', { name: 'Audit events' })).toHaveCount(0);
       await expect(page.getByRole('switch', { name: 'Live' })).toHaveAttribute('title', /^A group cannot be reached/);
     } finally {

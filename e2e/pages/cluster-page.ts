@@ -1,6 +1,7 @@
 import { expect } from '@playwright/test';
 import type { Locator, Page } from '@playwright/test';
 import { paths } from '../../components/shell/paths.ts';
+import { Shell } from './shell.ts';
 
 /** The page about the cluster itself. */
 export class ClusterPage {
@@ -33,7 +34,7 @@ export class ClusterPage {
   }
 
   replica(node: string): Locator {
-    return this.#page.getByRole('table', { name: 'Replicas' }).getByRole('row', { name: new RegExp(`^${node} `) });
+    return this.#page.getByRole('table', { name: 'Nodes' }).getByRole('row', { name: new RegExp(`^${node} `) });
   }
 
   chart(title: string): Locator {
@@ -48,20 +49,17 @@ export class ClusterPage {
     return this.#page.getByRole('list', { name: 'Events' });
   }
 
-  makeLeader(node: string): Locator {
-    return this.#page.getByRole('button', { name: `Make ${node} the leader` });
+  actions(node: string): Locator {
+    return this.#page.getByRole('button', { name: `Actions for ${node}` });
   }
 
   get addNode(): Locator {
     return this.#page.getByRole('button', { name: 'Add a node' });
   }
 
-  replaceNode(node: string): Locator {
-    return this.#page.getByRole('button', { name: `Replace ${node}` });
-  }
-
-  removeNode(node: string): Locator {
-    return this.#page.getByRole('button', { name: `Remove ${node}` });
+  async showCharts(): Promise<void> {
+    await expect(new Shell(this.#page).strip).toContainText('live');
+    await this.#page.getByRole('button', { name: 'Lag over time' }).click();
   }
 
   /** The steps of a node that was added, on the page or in a dialog. */

@@ -32,7 +32,7 @@ export class EntryPage {
   }
 
   get waiting(): Locator {
-    return this.page.getByText(/is at .+, waiting for /);
+    return this.page.getByTestId('waiting');
   }
 
   get readFromLeader(): Locator {

@@ -9,18 +9,23 @@ export class Shell {
     this.#page = page;
   }
 
-  /** In the bar while all is well, below it otherwise; there behind an open dialog as well. */
+  /** The status in the top bar, also behind an open dialog. */
   get strip(): Locator {
     return this.#page.getByRole('region', { name: 'Cluster status', includeHidden: true });
   }
 
+  /** The strip below the bar, while there is a problem. */
+  get replication(): Locator {
+    return this.#page.getByRole('region', { name: 'Replication', includeHidden: true });
+  }
+
   get lag(): Locator {
-    return this.strip.getByRole('status', { name: 'Commit lag' });
+    return this.replication.getByRole('status', { name: 'Commit lag' });
   }
 
   /** The cell of a node, named with its role and lag. */
   node(id: string): Locator {
-    return this.strip.getByRole('listitem', { name: new RegExp(`^${id},`) });
+    return this.replication.getByRole('listitem', { name: new RegExp(`^${id},`) });
   }
 
   get account(): Locator {
@@ -49,8 +54,16 @@ export class Shell {
     await this.palette.getByRole('combobox').fill(typed);
   }
 
-  get reading(): Locator {
-    return this.#page.getByRole('button', { name: /^Read settings/ });
+  async openReadSettings(): Promise<void> {
+    await this.strip.getByRole('button').click();
+    await this.#page.getByText('Read settings').click();
+  }
+
+  /** Chooses an action in the menu of a node, user or webhook. */
+  async act(name: string, action: string): Promise<void> {
+    await expect(this.strip).toContainText('live');
+    await this.#page.getByRole('button', { name: `Actions for ${name}` }).click();
+    await this.#page.getByRole('menuitem', { name: action }).click();
   }
 
   async chooseTheme(theme: 'Light' | 'Dark'): Promise<void> {
@@ -64,7 +77,8 @@ export class Shell {
   }
 
   async readFrom(node: string): Promise<void> {
-    await this.reading.click();
-    await this.#page.getByRole('menuitemradio', { name: node, exact: true }).click();
+    await this.openReadSettings();
+    await this.#page.getByRole('combobox', { name: 'Read from' }).selectOption(node);
+    await expect(this.strip).toContainText(node);
   }
 }

@@ -18,8 +18,7 @@ export default async function HomePage(): Promise<ReactElement> {
   await failureOf(queries.query(latestQuery(reader)));
   return (
     <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>
-      <ConfigHome attention={<Attention />} Activity={ServiceActivity} />
-      <FirstAccount />
+      <ConfigHome offer={<FirstAccount />} attention={<Attention />} Activity={ServiceActivity} />
     </Hydrate>
   );
 }

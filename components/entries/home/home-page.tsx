@@ -25,9 +25,12 @@ import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
 import { useMay } from '../../shell/permissions.ts';
 import { useActionDialog } from '../actions/use-action-dialog.tsx';
 import { NOTHING_READABLE } from '../strings.ts';
+import { VersionFooter } from '../../shell/console-page.tsx';
+
+type ConfigHomeProps = Pick<ServiceCardsProps, 'Activity'> & { readonly attention: ReactNode; readonly offer: ReactNode };
 
 /** First page of the configuration: the services and their latest changes, or the way to the first service. */
-export function ConfigHome({ attention, Activity }: Pick<ServiceCardsProps, 'Activity'> & { readonly attention: ReactNode }): ReactElement {
+export function ConfigHome({ attention, offer, Activity }: ConfigHomeProps): ReactElement {
   const { reader, session, command } = useConsole();
   const namespaces = useInfiniteQuery(namespacesQuery(reader)).data?.pages.flatMap(({ data }) => data.items);
   const options = latestQuery(reader);
@@ -81,6 +84,8 @@ export function ConfigHome({ attention, Activity }: Pick<ServiceCardsProps, 'Act
           </pre>
         </EmptyState>
       )}
+      {offer}
+      <VersionFooter read={latest.data?.meta} />
       {dialog}
     </>
   );
@@ -103,7 +108,7 @@ function ChangeLine({ change: { namespace, event, entries } }: { readonly change
         </span>
         <span className="truncate text-ink-soft">
           {entries > 1 ? (
-            `${pluralize(entries, 'entry', 'entries')} changed`
+            `${pluralize(entries, 'key', 'keys')} changed`
           ) : (
             <>
               {actionText(event.action)} <span className="font-mono text-[0.8125rem] text-ink">{event.key}</span>

@@ -20,8 +20,9 @@ function event(at: number, namespace: string | null, key: string | null, version
   };
 }
 
-test('a namespace changed when any of its entries did', () => {
+test('a namespace changed when any of its entries did, and not with its policy', () => {
   const events = [
+    { ...event(10, 'shop', null), action: 'policy.weakened' as const },
     event(9, 'shop', 'b', '2:8'),
     event(8, 'shop', 'a', '2:8'),
     event(7, null, 'k1'),

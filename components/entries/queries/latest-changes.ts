@@ -26,12 +26,12 @@ export interface LatestChange {
 
 /**
  * Returns the latest change of each namespace, newest first. The time in a namespace's own record would not do, because editing an entry
- * does not change it.
+ * does not change it. Changes of policies are left to the audit log.
  */
 export function latestChanges(events: readonly AuditEvent[]): readonly LatestChange[] {
   const latest = new Map<string, { readonly event: AuditEvent; entries: number }>();
   for (const event of events) {
-    if (event.namespace === null || !isChange(event)) continue;
+    if (event.namespace === null || !isChange(event) || event.action.startsWith('policy.')) continue;
     const known = latest.get(event.namespace);
     if (known === undefined) latest.set(event.namespace, { event, entries: event.key === null ? 0 : 1 });
     else if (known.event.version === event.version && event.key !== null) known.entries += 1;

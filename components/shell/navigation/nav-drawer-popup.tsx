@@ -14,11 +14,12 @@ import { useNonce } from '../../ui/nonce.tsx';
 import type { PopupProps } from '../../ui/on-demand.tsx';
 import type { NavDrawerProps } from './nav-drawer.tsx';
 import { iconOf } from './nav-icons.ts';
-import { covers, pagesFor } from './nav.ts';
+import { covers, MAIN_PAGES } from './nav.ts';
 import { useConsole } from '../console-provider.tsx';
+import { morePages } from './more-pages.ts';
 
 export function Popup({ trigger, inbox }: NavDrawerProps & PopupProps): ReactElement {
-  const { clusterName, clusterId, session } = useConsole();
+  const { clusterName, session } = useConsole();
   const path = usePathname();
   // The drawer is open from the start, because it is loaded only when the reader opens it. It closes on the next page.
   const [open, setOpen] = useState(true);
@@ -30,15 +31,13 @@ export function Popup({ trigger, inbox }: NavDrawerProps & PopupProps): ReactEle
           <Base.Backdrop className="fixed inset-0 z-40 bg-black/45 transition-opacity duration-150 data-ending-style:opacity-0 data-starting-style:opacity-0" />
           <Base.Popup className="fixed inset-y-0 left-0 z-50 flex w-72 max-w-[86vw] flex-col border-r bg-surface shadow-float transition duration-150 outline-none data-ending-style:-translate-x-4 data-ending-style:opacity-0 data-starting-style:-translate-x-4 data-starting-style:opacity-0">
             <div className="flex h-12 items-center gap-3 border-b pr-2 pl-4">
-              <Base.Title className="min-w-0 flex-1 truncate font-semibold">
-                {clusterName} <span className="font-mono text-xs font-normal text-ink-faint">{clusterId}</span>
-              </Base.Title>
+              <Base.Title className="min-w-0 flex-1 truncate font-semibold">{clusterName}</Base.Title>
               <Base.Close className={buttonStyle({ look: 'quiet', size: 'icon-sm' })} aria-label="Close">
                 <X aria-hidden />
               </Base.Close>
             </div>
             <nav aria-label="Main" className="scroll-thin flex flex-col gap-0.5 overflow-auto p-2">
-              {pagesFor(session.role).map((page) => {
+              {[...MAIN_PAGES, ...morePages(session)].map((page) => {
                 const current = covers(page, path);
                 const Icon = iconOf(page);
                 return (

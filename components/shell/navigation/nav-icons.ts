@@ -1,5 +1,18 @@
 import type { LucideIcon } from 'lucide-react';
-import { Blocks, Braces, FlaskConical, GitPullRequest, KeyRound, Network, ScrollText, SlidersHorizontal, Webhook } from 'lucide-react';
+import {
+  Blocks,
+  Braces,
+  FlaskConical,
+  GitPullRequest,
+  KeyRound,
+  Network,
+  ScrollText,
+  ShieldCheck,
+  SlidersHorizontal,
+  UserPlus,
+  Users,
+  Webhook,
+} from 'lucide-react';
 import { paths } from '../paths.ts';
 import type { NavPage } from './nav.ts';
 
@@ -11,11 +24,15 @@ const icons: Readonly<Record<string, LucideIcon>> = {
   [paths.shards()]: Blocks,
   [paths.lab]: FlaskConical,
   [paths.access]: KeyRound,
+  [paths.ownKeys]: KeyRound,
+  [paths.accessRules]: ShieldCheck,
+  [paths.people]: Users,
+  [paths.invite]: UserPlus,
   [paths.webhooks]: Webhook,
   [paths.reference]: Braces,
 };
 
-/** Returns the icon of a page for the drawer and the command palette. The bar shows no icons. */
+/** Returns the icon of a page for menus and the command palette. The bar shows no icons. */
 export function iconOf({ href }: NavPage): LucideIcon {
   return icons[href] ?? SlidersHorizontal;
 }

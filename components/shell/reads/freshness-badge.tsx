@@ -2,9 +2,9 @@
 
 import { Check, Server, TriangleAlert } from 'lucide-react';
 import type { ReactElement } from 'react';
-import { durationText } from '../../../lib/kernel/duration-text.ts';
+import { durationText, latencyText } from '../../../lib/kernel/duration-text.ts';
 import { REGISTRY_GROUP } from '../../../lib/contract/token.ts';
-import { formatNumber, pluralize } from '../../ui/format.ts';
+import { pluralize } from '../../ui/format.ts';
 import type { ShownMeta } from '../queries/newest.ts';
 import { useLagOf, useLive, useStaleness } from '../live/live-provider.tsx';
 import type { Staleness } from '../live/staleness.ts';
@@ -65,7 +65,7 @@ export function FreshnessBadge({ read, own = null }: { readonly read: ShownMeta;
     ...versionTexts(read, own, isAdded),
     `served by ${replicas.length > 1 ? replica.node : `${replica.node} (${replica.role})`}`,
     commitLagText(lags.length < replicas.length || staleness?.cause === 'does not respond' ? null : Math.max(...lags)),
-    ...(waited >= NOTICED_MS ? [`waited ${formatNumber(waited)} ms`] : []),
+    ...(waited >= NOTICED_MS ? [`waited ${latencyText(waited)}`] : []),
   ].join(' · ');
   return (
     <OnDemand
@@ -76,9 +76,9 @@ export function FreshnessBadge({ read, own = null }: { readonly read: ShownMeta;
         <button
           type="button"
           data-testid="freshness"
-
+          data-version
           className={cx(
-            'tnum inline-flex min-h-6 text-left items-center gap-1.5 rounded-full px-1.5 text-2xs',
+            'tnum inline-flex min-h-6 text-left items-center gap-1.5 rounded-md px-1.5 text-2xs',
             stale ? 'border border-bad/40 bg-bad-wash font-medium text-bad' : 'text-ink-faint hover:bg-ink/6 hover:text-ink',
           )}
         >

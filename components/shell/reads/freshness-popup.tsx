@@ -2,11 +2,11 @@
 
 import type { ReactElement, ReactNode } from 'react';
 import type { AnswerMeta, ReplicaReport } from '../../../lib/client/types.ts';
-import { formatNumber } from '../../ui/format.ts';
 import { useLagOf } from '../live/live-provider.tsx';
 import type { PopupProps } from '../../ui/on-demand.tsx';
 import { Popover } from '../../ui/popover.tsx';
 import { lagText } from './strings.ts';
+import { latencyText } from '../../../lib/kernel/duration-text.ts';
 
 /** Popup with everything that is known about the freshness of an answer. */
 export function Popup({
@@ -46,10 +46,10 @@ function Replica({ replica, several }: { readonly replica: ReplicaReport; readon
         Served by {replica.node} ({replica.role}){several && replica.stale ? <span className="text-bad">, stale</span> : null}
       </p>
       <dl className="grid grid-cols-[auto_1fr] gap-x-4 gap-y-1 text-xs">
-        <Line term="Waited">{waitedText(replica.waitedMs ?? 0)}</Line>
-        <Line term="Behind the leader">{lagText(lag === undefined ? replica.lag : lag)}</Line>
+        <Line term="Waited">{latencyText(replica.waitedMs ?? 0)}</Line>
+        <Line term="Commit lag">{lagText(lag === undefined ? replica.lag : lag)}</Line>
         <Line term="Last contact with the leader">
-          {replica.contactMs === null ? 'unknown' : `${formatNumber(replica.contactMs)} ms earlier`}
+          {replica.contactMs === null ? 'unknown' : `${latencyText(replica.contactMs)} earlier`}
         </Line>
       </dl>
     </>
@@ -63,8 +63,4 @@ function Line({ term, children }: { readonly term: string; readonly children: Re
       <dd className="tnum text-right">{children}</dd>
     </>
   );
-}
-
-function waitedText(ms: number): string {
-  return ms === 0 ? 'not at all' : `${formatNumber(ms)} ms`;
 }

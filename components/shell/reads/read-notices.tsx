@@ -14,14 +14,14 @@ import { Button, buttonStyle } from '../../ui/button.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
 import { paths } from '../paths.ts';
-import { commitLagText, withoutHistories } from './strings.ts';
+import { lagText, withoutHistories } from './strings.ts';
 
 const bodies = {
-  nothing: 'You have already seen a newer version than this node has. The page will load as soon as the node has caught up.',
-  old: 'You have already seen a newer version than this node has. What you see below was loaded earlier and may have changed.',
-  saved: 'Your change is saved and shown below. Everything else was loaded earlier and may have changed.',
-  required: 'Your change is saved and shown below. This node will have it as soon as it has caught up.',
-  rules: 'It has not applied the latest policies and revocations. The page will update as soon as it has caught up.',
+  nothing: 'What you have saved is safe.',
+  old: 'What you have saved is safe, but the values below may have changed.',
+  saved: 'The other values below may have changed.',
+  required: '',
+  rules: 'It lacks the latest policies and revocations.',
 } as const;
 
 export interface ReadNoticesProps {
@@ -55,16 +55,17 @@ function Waiting({ problem, data }: { readonly problem: Problem; readonly data: 
   const isOld = report === undefined || !reaches(data, report.required);
   const shown = data === undefined ? 'nothing' : !isOld ? 'required' : metaOf(data)?.withOwnWrites === true ? 'saved' : 'old';
   const lagOf = useLagOf();
-  const lag = report === undefined ? undefined : lagOf(report.node);
+  const lag = report === undefined ? 0 : (lagOf(report.node) ?? 0);
   const hydrated = useHydrated();
   return (
     <Notice
       look="wait"
       live="polite"
       title={
-        report === undefined
-          ? 'This node is behind'
-          : `${report.node} is at ${report.applied}, waiting for ${withoutHistories(report.required)}${lag === undefined ? '' : ` · ${commitLagText(lag)}`}`
+        <span data-testid="waiting">
+          {shown === 'saved' || shown === 'required' ? 'Your change is saved. ' : null}
+          {report?.node ?? 'This node'} is {lag > 0 ? lagText(lag) : 'behind'}
+        </span>
       }
       actions={
         <Button data-waiting size="sm" disabled={!hydrated} onClick={() => void readFromLeader(report?.node ?? session.node)}>
@@ -72,8 +73,14 @@ function Waiting({ problem, data }: { readonly problem: Problem; readonly data: 
         </Button>
       }
     >
-      {bodies[problem.code === 'rules-not-reached' ? 'rules' : shown]}
+      {bodies[problem.code === 'rules-not-reached' ? 'rules' : shown]} This page updates as soon as the node has caught up.
       {report?.reason === undefined ? null : ` The node says: ${report.reason}`}
+      {report && (
+        <details className="text-xs">
+          <summary className="w-fit cursor-pointer py-1">Versions</summary>
+          {`${report.node} is at ${report.applied}, waiting for ${withoutHistories(report.required)}`}
+        </details>
+      )}
     </Notice>
   );
 }
@@ -130,7 +137,7 @@ function ReadFailure({ failure, queryKey }: { readonly failure: FirstFailure; re
     <Notice
       look="bad"
       live="assertive"
-      title={unreachable ? 'This node cannot be reached' : 'Something went wrong'}
+      title={unreachable ? 'This node cannot be reached' : 'This could not be loaded'}
       actions={
         <Button size="sm" onClick={() => void queries.refetchQueries({ queryKey, exact: true })}>
           <RotateCw aria-hidden />

@@ -2,25 +2,16 @@
 
 import { useQueries } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { Notice } from '../../ui/notice.tsx';
 import { useConsole } from '../console-provider.tsx';
 import { summarize } from '../live/cluster-summary.ts';
 import { useLive, useStaleness } from '../live/live-provider.tsx';
 import { placementQuery } from '../queries/placement.ts';
+import { causeOf } from './outage-text.ts';
 
 /** Most namespaces whose group is looked up. A change of more probably touches every group. */
 const PLACEMENTS_MAX = 12;
-
-/** Returns why a cluster that is unavailable as a whole accepts no writes. */
-function causeOf({ cluster, nodes }: ClusterStatus): string {
-  const other = cluster.reasons.find(({ code }) => /^(?:store-|writes-stalled|storage-full|encryption-key-missing)/.test(code));
-  if (other !== undefined && !cluster.reasons.some(({ code }) => code === 'no-leader')) return other.text;
-  const voters = nodes.filter(({ readReplica }) => readReplica !== true);
-  const silent = voters.filter(({ state }) => state === 'suspect' || state === 'unreachable').length;
-  return 2 * silent >= voters.length ? `${silent} of ${voters.length} nodes are unreachable` : 'the cluster has no leader';
-}
 
 /**
  * Returns why saving will fail now; null if nothing says so.

@@ -1,0 +1,138 @@
+import { ArrowDownUp, Crown, Replace, Trash2 } from 'lucide-react';
+import type { ReactElement } from 'react';
+import type { ClusterStatus, GroupStatus, NodeRow, ReplicaRow } from '../../lib/contract/cluster.ts';
+import { formatNumber } from '../ui/format.ts';
+import { ageText } from '../ui/time.tsx';
+import { cx } from '../ui/cx.ts';
+import { Table, Td, Th } from '../ui/table.tsx';
+import { bytesText } from './format-units.ts';
+import { isFresh } from '../shell/live/cluster-summary.ts';
+import { NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from './strings.ts';
+import { ActionsMenu } from '../shell/actions-menu.tsx';
+import { lagText } from '../shell/reads/strings.ts';
+import { durationText, latencyText } from '../../lib/kernel/duration-text.ts';
+
+export type NodeAction = 'lead' | 'role' | 'replace' | 'remove';
+
+export interface NodeTableProps {
+  readonly status: ClusterStatus;
+  readonly group: GroupStatus;
+  /** Whether terms and log indexes are shown. */
+  readonly detailed: boolean;
+  /** Null if the user may not manage nodes. */
+  readonly onAction: ((action: NodeAction, node: string) => void) | null;
+}
+
+const COLUMNS = ['Address', 'Version', 'Uptime', 'Disk free'] as const;
+const DETAILED_COLUMNS = [...COLUMNS, 'Data', 'Last contact', 'Term', 'Log from', 'Last', 'Committed', 'Applied'] as const;
+
+const known = (value: number | null | undefined, format = formatNumber): string =>
+  value === null || value === undefined ? '–' : format(value);
+
+/** Table of all nodes with their replicas of a group. A row that is not current says so, and shows its age. */
+export function NodeTable(props: NodeTableProps): ReactElement {
+  const { status, detailed, onAction } = props;
+  return (
+    <Table label="Nodes">
+      <thead>
+        <tr>
+          <Th>Node</Th>
+          <Th>Role</Th>
+          <Th>Commit lag</Th>
+          {(detailed ? DETAILED_COLUMNS : COLUMNS).map((name) => (
+            <Th key={name} className={cx(!detailed && 'max-md:hidden')}>
+              {name}
+            </Th>
+          ))}
+          {onAction && (
+            <Th>
+              <span className="sr-only">Actions</span>
+            </Th>
+          )}
+        </tr>
+      </thead>
+      <tbody>
+        {status.nodes.map((node) => (
+          <Row key={node.id} {...props} node={node} />
+        ))}
+      </tbody>
+    </Table>
+  );
+}
+
+function Row({ status, group, detailed, onAction, node }: NodeTableProps & { readonly node: NodeRow }): ReactElement {
+  const replica = group.members.find((member) => member.node === node.id);
+  const ageMs = Math.max(node.ageMs, replica?.ageMs ?? 0);
+  const fresh = isFresh(node, ageMs);
+  const current = fresh ? replica : undefined;
+  // With an external log nobody votes, and any node may lead.
+  const votes = status.cluster.store === undefined;
+  const mayLead = group.leader !== null && current?.role === 'follower' && (current.voter || !votes);
+  const cells = cellsOf(status, node, replica, fresh);
+  return (
+    <tr className={fresh ? undefined : 'bg-sunken text-ink-faint'}>
+      <Td className="font-mono font-medium">{node.id}</Td>
+      <Td className={cx(current?.role === 'quarantined' && 'text-bad')}>
+        {roleText(node, current, votes)}
+        {fresh ? null : `, as of ${ageText(ageMs)}`}
+      </Td>
+      <LagCell replica={current} />
+      {(detailed ? DETAILED_COLUMNS : COLUMNS).map((name) => (
+        <Td key={name} className={cx('tnum text-xs whitespace-nowrap', !detailed && 'max-md:hidden')}>
+          {cells[name]}
+        </Td>
+      ))}
+      {onAction && (
+        <Td className="py-0.5 text-right">
+          <ActionsMenu
+            name={node.id}
+            actions={[
+              mayLead && { label: 'Make leader', Icon: Crown, onChoose: () => onAction('lead', node.id) },
+              votes && {
+                label: node.readReplica === true ? 'Promote' : 'Demote',
+                Icon: ArrowDownUp,
+                onChoose: () => onAction('role', node.id),
+              },
+              { label: 'Replace', Icon: Replace, onChoose: () => onAction('replace', node.id) },
+              { label: 'Remove', Icon: Trash2, onChoose: () => onAction('remove', node.id) },
+            ]}
+          />
+        </Td>
+      )}
+    </tr>
+  );
+}
+
+function LagCell({ replica }: { readonly replica: ReplicaRow | undefined }): ReactElement {
+  const { lagEntries = null, lagMs = null } = replica ?? {};
+  const isBehind = lagEntries !== null && lagEntries > 0;
+  return (
+    <Td className={cx('tnum', isBehind && 'font-medium text-warn')}>
+      {known(lagEntries, lagText)}
+      {isBehind && lagMs !== null ? ` for ${latencyText(lagMs)}` : null}
+    </Td>
+  );
+}
+
+function cellsOf({ nodes }: ClusterStatus, node: NodeRow, replica: ReplicaRow | undefined, fresh: boolean) {
+  // During an upgrade, nodes of one version may run different builds. At other times builds tell nothing.
+  const isMixed = new Set(nodes.filter(({ version }) => version !== null).map(({ build }) => build)).size > 1;
+  return {
+    Address: node.url,
+    Version: `${node.version ?? '–'}${isMixed && node.build !== undefined ? ` (${node.build})` : ''}`,
+    Uptime: known(fresh ? node.uptimeMs : null, durationText),
+    'Disk free': known(node.diskFreeBytes, bytesText),
+    Data: known(node.dataBytes, bytesText),
+    'Last contact': known((fresh ? (replica ?? node) : node).lastContactMs, latencyText),
+    Term: known(replica?.term),
+    'Log from': known(replica && replica.snapshotIndex + 1),
+    Last: known(replica?.lastIndex),
+    Committed: known(replica?.commitIndex),
+    Applied: known(replica?.appliedIndex),
+  };
+}
+
+function roleText(node: NodeRow, replica: ReplicaRow | undefined, votes: boolean): string {
+  if (replica === undefined) return `${node.readReplica === true ? 'read replica, ' : ''}${NODE_STATE_LABELS[node.state]}`;
+  return `${REPLICA_ROLE_LABELS[replica.role]}${replica.voter || !votes || replica.role === 'read-replica' ? '' : ' (no vote)'}`;
+}

@@ -1,0 +1,59 @@
+'use client';
+
+import { useInfiniteQuery } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import { useEffect, useRef, useState } from 'react';
+import { covers, scopeFault } from '../../lib/contract/scope.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { namespacesQuery } from '../shell/queries/namespaces.ts';
+import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
+import { Field, TextArea } from '../ui/field.tsx';
+import { scopeOf } from './key-state.ts';
+
+const HINT = 'One per line, including all namespaces below. */prod covers prod in every service. Leave empty for all.';
+
+export interface ScopeFieldProps {
+  readonly initial?: readonly string[] | undefined;
+  /** Replaces the hint while the field is not empty. */
+  readonly limitedHint?: string | undefined;
+  readonly error?: string | null | undefined;
+  readonly disabled?: boolean | undefined;
+}
+
+/** The form field `scope`. A pattern that matches no namespace gets a warning, but is valid: the namespace may be created later. */
+export function ScopeField({ initial = [], limitedHint = HINT, error, disabled = false }: ScopeFieldProps): ReactElement {
+  const [scope, setScope] = useState(initial);
+  const { hasNextPage, isFetching, isError, fetchNextPage } = useInfiniteQuery(namespacesQuery(useConsole().reader));
+  useEffect(() => {
+    if (hasNextPage && !isFetching && !isError) void fetchNextPage();
+  }, [hasNextPage, isFetching, isError, fetchNextPage]);
+  const names = useNamespaceNames();
+  const unmatched = scope.filter((pattern) => scopeFault(pattern) === null && names?.some((name) => covers([pattern], name)) === false);
+  const warning = useRef<HTMLParagraphElement>(null);
+  const warns = !disabled && unmatched.length > 0;
+  // The field is often the last visible one of its dialog.
+  useEffect(() => {
+    if (warns && warning.current?.previousElementSibling === document.activeElement) warning.current.scrollIntoView({ block: 'nearest' });
+  }, [warns]);
+  return (
+    <Field label="Only in these namespaces (optional)" hint={scope.length === 0 ? HINT : limitedHint} error={error}>
+      {(control) => (
+        <>
+          <TextArea
+            {...control}
+            name="scope"
+            rows={2}
+            className="font-mono"
+            spellCheck={false}
+            disabled={disabled}
+            defaultValue={initial.join('\n')}
+            onChange={(event) => setScope(scopeOf(event.target.value))}
+          />
+          <p ref={warning} aria-live="polite" className="text-xs break-words text-warn">
+            {!warns ? null : `No namespace matches ${unmatched.join(', ')} yet. Check the spelling.`}
+          </p>
+        </>
+      )}
+    </Field>
+  );
+}

@@ -1,0 +1,10 @@
+import { isConfmanError } from '../../../lib/client/errors.ts';
+import type { FormError } from '../../ui/form-dialog.tsx';
+
+/** Says what has become of a change whose request has failed. */
+export function writeFailure(error: Error | null): FormError | null {
+  if (error === null) return null;
+  return isConfmanError(error) && error.outcomeUnknown
+    ? { look: 'warn', title: 'No response in time', body: 'The change may have been made. Check whether it was saved.' }
+    : { title: 'The request failed', body: error.message };
+}
