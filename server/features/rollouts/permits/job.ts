@@ -130,8 +130,14 @@ export class PermitJob {
     coordinator.setSizes(namespace, new Map([...services].map(([service, all]) => [service, processCount(all)])));
   }
 
-  /** @returns undefined if the namespace cannot be read now */
+  /** The time of the latest write to a namespace or its sources. @returns undefined if one of them cannot be read now */
   async #changedMs(namespace: string): Promise<number | null | undefined> {
+    const layers = [namespace, ...this.#parts.rules.sources(namespace)];
+    const times = await Promise.all(layers.map(async (layer) => this.#layerChangedMs(layer)));
+    return times.includes(undefined) ? undefined : Math.max(...times.map((ms) => ms ?? 0)) || null;
+  }
+
+  async #layerChangedMs(namespace: string): Promise<number | null | undefined> {
     const { map } = this.#parts;
     map.refresh();
     const read = await this.#ports.readLatest(map.place(namespace), { type: 'namespace', namespace });
