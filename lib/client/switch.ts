@@ -22,6 +22,10 @@ function differs(a: Snapshot, b: Snapshot, key: string): boolean {
   return one?.value !== other?.value || one?.type !== other?.type;
 }
 
+function changedKeys(a: Snapshot, b: Snapshot, uses?: Switch['uses']): readonly string[] {
+  return [...new Set([...a.entries.keys(), ...b.entries.keys()])].filter((key) => differs(a, b, key) && (uses?.(b.namespace, key) ?? true));
+}
+
 function publicationSince(before: Snapshot, after: Snapshot): string | undefined {
   return before.publication === after.publication ? undefined : after.publication;
 }
@@ -34,9 +38,7 @@ function switchOf(from: Snapshot, to: Snapshot, uses: Switch['uses']): Namespace
   const isSameRollout = from.rollout?.id === to.rollout?.id;
   const publication = publicationSince(before, after);
   if (from === to || (isSameRollout && !mayBePaced && publication === undefined)) return null;
-  const changed = [...new Set([...from.entries.keys(), ...to.entries.keys()])].filter(
-    (key) => differs(from, to, key) && (uses?.(namespace, key) ?? true),
-  );
+  const changed = changedKeys(from, to, uses);
   const written = mayBePaced ? changed.filter((key) => differs(before, after, key)) : [];
   const dropsCandidate = !isSameRollout && changed.some((key) => differs(from, before, key));
   // A program that has missed a rollout takes the published value within the limit of that rollout.
@@ -83,6 +85,14 @@ export function pacedParts({ from, to, uses }: Switch): readonly NamespaceSwitch
   return [...new Map(parts.map((part) => [part.namespace, part])).values()];
 }
 
+/** Whether a candidate in `snapshots` overrides a key whose published value differs from that in `others`. */
+export function hidesChange(snapshots: readonly Snapshot[], others: readonly Snapshot[]): boolean {
+  return snapshots.some((snapshot) => {
+    const [published, other] = [snapshot.rollout?.published, others.find(({ namespace }) => namespace === snapshot.namespace)];
+    return published !== undefined && other !== undefined && changedKeys(snapshot, published).some((key) => differs(published, other, key));
+  });
+}
+
 function hashOf(text: string, factor: number): number {
   let hash = text.length;
   for (let at = 0; at < text.length; at++) {
@@ -123,9 +133,7 @@ export function pendingWrites(before: readonly PendingWrite[], { from, to, uses 
   const changes = published.flatMap((after) => {
     const { namespace, entries } = after;
     const running = publishedOf(from.find((one) => one.namespace === namespace) ?? after);
-    return [...new Set([...running.entries.keys(), ...entries.keys()])]
-      .filter((key) => differs(running, after, key) && (uses?.(namespace, key) ?? true))
-      .map((key) => ({ namespace, key, value: entries.get(key)?.value }));
+    return changedKeys(running, after, uses).map((key) => ({ namespace, key, value: entries.get(key)?.value }));
   });
   const digest = digestOf({ to: published, uses });
   const hasCandidate = from.some(({ rollout }) => rollout !== undefined);

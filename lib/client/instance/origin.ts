@@ -1,7 +1,7 @@
 /** The transitions of the machine in `machine.ts` that keep the end of a candidate from uncovering values that may be held back. */
 import { ID_SEPARATOR } from '../view/merge.ts';
-import type { Supervisor, SupervisorOptions, Wanted } from './types.ts';
-import { hasUsedPermit, isFailing, needsSwitch, same, targetOf } from './values.ts';
+import type { Candidate, Supervisor, SupervisorOptions, Wanted } from './types.ts';
+import { hasUsedPermit, haveSameCandidate, isFailing, needsSwitch, same, targetOf } from './values.ts';
 
 const rolloutsOf = ({ candidate }: Wanted): readonly string[] => candidate?.ids.flatMap((id) => id.split(ID_SEPARATOR)) ?? [];
 
@@ -11,12 +11,33 @@ export function originAfter<W extends Wanted>(state: Supervisor<W>, next: W, opt
   // A return to a fallback that would happen anyway must not delay a fix.
   if (next.candidate === undefined)
     return origin?.isReturning === true && targetOf({ ...state, origin: null }, options) !== origin.ran ? origin : null;
-  if (current.candidate !== undefined || current.files === '' || options.unpaced === true) return origin;
+  if (current.files === '' || options.unpaced === true || haveSameCandidate(current, next)) return origin;
+  if (current.candidate !== undefined) return betweenCandidates(state, current.candidate, next.candidate, same(current, next));
   const { published } = next.candidate;
   const serves = !isFailing(state) && (options.checked ? evidence.hasPassed : evidence.uptimeAtMs !== null);
   if (serves || isAccepted || isHeld) return needsSwitch(state, published, options) ? { ran: current, isReturning: false } : null;
   // The candidate interrupts a switch, so the program may never have run `current`.
   return isFailing(state) && current !== state.lastKnownGood ? origin : lastWorking(state, published);
+}
+
+/** The origin of a program whose candidates change. @param keepsValues whether its values stay the same */
+function betweenCandidates<W extends Wanted>(
+  state: Supervisor<W>,
+  last: Candidate<W>,
+  next: Candidate<W>,
+  keepsValues: boolean,
+): Supervisor<W>['origin'] {
+  const { current, origin, isAccepted } = state;
+  if (last.hidesChange?.(next.published) === true) {
+    // The last candidate was published or overwritten. A return must not undo a publication, except to avoid values that never ran.
+    const isPublished = keepsValues || same(current, next.published);
+    return origin !== null && isPublished && next.hidesChange?.(origin.ran) !== true ? null : origin;
+  }
+  const ran = (origin ?? lastWorking(state, last.published))?.ran;
+  // The published values have worked beneath the last candidate, except for those that it overrides.
+  const haveWorked = isAccepted && !isFailing(state) && (ran === undefined || last.hidesChange?.(ran) !== true);
+  if (same(last.published, next.published)) return haveWorked ? null : origin;
+  return haveWorked ? { ran: last.published, isReturning: false } : (origin ?? lastWorking(state, next.published));
 }
 
 /** A program that is held back while it has a candidate needs other values than the published ones to return to. */

@@ -90,6 +90,23 @@ describe('permits', () => {
     },
   );
 
+  test.for([
+    { past: 'has worked with a write beneath the first', first: 2, second: 2, overrides: false, returnsTo: 2 },
+    { past: 'has skipped a write that the first overrides', first: 2, second: 2, overrides: true, returnsTo: 1 },
+    { past: 'skips a write with the second', first: 1, second: 2, overrides: false, returnsTo: 1 },
+    { past: 'has worked with one write, and skips another', first: 2, second: 3, overrides: false, returnsTo: 2 },
+    { past: 'has the first, which is published', first: 2, second: 8, overrides: true, returnsTo: 8 },
+  ])('the rejection of a second candidate returns to $returnsTo if the program $past', ({ first, second, overrides, returnsTo }) => {
+    const world = healthy();
+    const hidesChange = (other: Wanted): boolean => overrides && other.environment !== String(first);
+    world.change({ ...wanted(8), candidate: { ids: ['first'], published: wanted(first), needsStart: false, hidesChange } });
+    world.check(null, null);
+    world.change(candidate(wanted(9), wanted(second)));
+    world.exit(1);
+    world.gone();
+    expect(world.take().slice(-3)).toEqual(['reject 9 program', 'stop', `start ${returnsTo}`]);
+  });
+
   test('a pass within the minimum uptime of a reload may come from the old process, so the new one still counts as starting', () => {
     const world = healthy({ starts: false, reloads: true });
     world.change(candidate(wanted(1, 'b'), wanted(1)));

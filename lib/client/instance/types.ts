@@ -47,6 +47,8 @@ export interface Candidate<W> {
   readonly published: W;
   /** Whether one of its values reaches the program only as a variable. */
   readonly needsStart: boolean;
+  /** Whether it overrides a key in which `published` differs from `other`. */
+  hidesChange?(other: W): boolean;
 }
 
 export interface Outage {

@@ -2,6 +2,7 @@
 import type { Failure } from '../../contract/instances.ts';
 import type { Wanted } from '../instance/types.ts';
 import type { FullEntry } from '../resources/config.ts';
+import { hidesChange } from '../switch.ts';
 import type { Layers } from './layers.ts';
 import { type EntryChange, type Snapshot, differences } from './state.ts';
 
@@ -60,7 +61,12 @@ export class Shown {
       environment: '',
       files: String(++this.#serial),
       snapshots: [snapshot],
-      candidate: rollout && { ids: [rollout.id], published: this.offered(rollout.published), needsStart: false },
+      candidate: rollout && {
+        ids: [rollout.id],
+        published: this.offered(rollout.published),
+        needsStart: false,
+        hidesChange: (other) => hidesChange([snapshot], other.snapshots),
+      },
       equals: (other) => haveSameValues(snapshot, other.snapshots[0]),
     };
     this.#values.set(snapshot, values);

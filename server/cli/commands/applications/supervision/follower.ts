@@ -1,4 +1,5 @@
 /** Prepares each new state of the namespaces for the program. Validation takes time, so superseded states are skipped. */
+import { hidesChange } from '../../../../../lib/client/switch.ts';
 import { backoffMs } from '../../../../../lib/kernel/backoff.ts';
 import { explain } from '../../../exit.ts';
 import { hasCandidate, published, unusedCandidate } from '../subscription/candidates.ts';
@@ -74,7 +75,15 @@ export class Follower {
       try {
         const desired = await plan.desire(settings);
         const ids = settings.flatMap(({ rollout }) => rollout?.id ?? []);
-        wanted = { ...desired, candidate: { ids, published: wanted, needsStart: plan.needsStart(desired, wanted) } };
+        wanted = {
+          ...desired,
+          candidate: {
+            ids,
+            published: wanted,
+            needsStart: plan.needsStart(desired, wanted),
+            hidesChange: (other) => hidesChange(settings, other.settings),
+          },
+        };
       } catch (error) {
         // A validation that the shutdown has interrupted says nothing about the candidate.
         if (this.#isStopped) return;
