@@ -85,6 +85,28 @@ describe.concurrent('a held instance', () => {
     expect(started.err).toMatch(/held|hold/);
   });
 
+  test('does not get the held value by the immediate rollback of its fix', async ({ expect, onTestFinished }) => {
+    const web = await Deployment.open(cluster, onTestFinished);
+    const { client, namespace } = web.fleet;
+    const holdsOne = async (): Promise<unknown> =>
+      until('one is held back', async () => (await client.restarts.status({ namespace })).data.counts.held === 1);
+    await client.policies.put(namespace, PACED);
+    await web.add(2);
+    await client.config.put(namespace, 'v', { value: 'crash' });
+    await holdsOne();
+    const held = web.pods.filter(({ values }) => !values.includes('crash'));
+    await web.reachedBy('crash')[0]?.delete();
+    await web.fleet.connected(1);
+    await web.fleet.start('better', { stages: [100], bake: 'manual' });
+    await web.fleet.until(({ counts }) => counts.accepted === 1);
+
+    await web.fleet.cli('rollout', 'rollback', namespace, '--immediate');
+    await holdsOne();
+    await client.config.put(namespace, 'v', { value: 'good' });
+    await web.serve('good', held);
+    expect(held).toMatchObject([{ values: ['good', 'better', 'good'], exits: 0 }]);
+  });
+
   test('is told for whom it waits, also after a release', async ({ expect, onTestFinished }) => {
     const web = await Deployment.open(cluster, onTestFinished);
     const { fleet } = web;

@@ -116,7 +116,10 @@ export class Permits {
     const waiting = linkedSignal(this.#closed.signal, ...(signal === undefined ? [] : [signal]));
     const delay = (this.#delay = this.#nextDelay(target));
     try {
-      const state = await this.#wait(target, delay, waiting.signal, onDelay);
+      const state = await this.#wait(target, delay, waiting.signal, (reason) => {
+        if (reason === 'held') this.#noteHeld(change);
+        onDelay?.(reason);
+      });
       this.#released = null;
       if (state === 'none') return;
       // The coordinator has to know that the switch has begun, in case the values kill this process.
@@ -215,6 +218,12 @@ export class Permits {
       .catch(() => undefined)
       .finally(() => reporting.release());
     if (status === 'stopped') this.#track(reported);
+  }
+
+  /** Held values that a candidate overrides are pending too, even if the program has run them before. */
+  #noteHeld(change: Switch): void {
+    if (change.from.some(({ rollout }) => rollout !== undefined))
+      this.#pending = pendingWrites(this.#pending, { ...change, from: change.from.map((one) => ({ ...one, rollout: undefined })) });
   }
 
   #track(delivery: Promise<void>): void {

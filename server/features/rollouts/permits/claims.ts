@@ -17,21 +17,22 @@ export function writeLimit({ rules }: Pick<Services, 'rules'>, namespace: string
 }
 
 /** The plan that paces a rollout and its rollback; null if none does. @param id after the publication, the number of its request */
-async function planOf({ rules, selections }: Sources, namespace: string, id: string, isLeft: boolean): Promise<Plan | null> {
+async function planOf({ rules, selections }: Sources, namespace: string, id: string, mayForce: () => boolean): Promise<Plan | null> {
   const { head, number } = (await selections.current(namespace))?.rollout ?? {};
   // This node may lag, or the next rollout may have started.
   if (head === undefined || (head.id !== id && String(number) !== id))
     return { maxUnavailable: MAX_UNAVAILABLE_DEFAULT, ...rules.rollout(namespace).plan };
-  return isLeft && head.immediate === true ? null : head.plan;
+  return head.immediate === true && mayForce() ? null : head.plan;
 }
 
 async function claimOf(
   sources: Sources,
   { namespace, keys, candidate, leaves }: NamespaceSwitch,
   status: Ask['status'],
+  staysPaced: (rollout: string) => boolean,
 ): Promise<readonly Claim[]> {
   const ofRollout = async (id: string, kind: Claim['kind']): Promise<readonly Claim[]> => {
-    const plan = await planOf(sources, namespace, id, kind === 'rollback');
+    const plan = await planOf(sources, namespace, id, () => kind === 'rollback' && !staysPaced(id));
     return plan?.maxUnavailable === undefined ? [] : [{ namespace, kind, max: plan.maxUnavailable, timeoutMs: planMs(plan.timeout) }];
   };
   if (candidate !== undefined) return ofRollout(candidate, 'candidate');
@@ -43,12 +44,21 @@ async function claimOf(
   return [{ namespace, kind: 'write', max, timeoutMs, keys: status === 'switching' || status === 'failed' ? keys : undefined }];
 }
 
-/** Empty if the switch is not paced. Nothing is while a node of an earlier release could be the coordinator. */
-export async function claimsOf(sources: Sources, parts: readonly NamespaceSwitch[], status: Ask['status']): Promise<readonly Claim[]> {
+/**
+ * Empty if the switch is not paced. Nothing is while a node of an earlier release could be the coordinator.
+ *
+ * @param staysPaced whether an immediate rollback does not apply to the instance
+ */
+export async function claimsOf(
+  sources: Sources,
+  parts: readonly NamespaceSwitch[],
+  status: Ask['status'],
+  staysPaced: (rollout: string) => boolean,
+): Promise<readonly Claim[]> {
   if (sources.engine.view(CLUSTER_GROUP).level < SERVICES_LEVEL) return [];
   // An instance that is down counts under every limit, and needs none of its own.
   if (isAvailability(status)) return parts.map(({ namespace }) => ({ namespace, kind: 'unchanged', max: 1, timeoutMs: 0 }));
-  const claims = await Promise.all(parts.map(async (part) => claimOf(sources, part, status)));
+  const claims = await Promise.all(parts.map(async (part) => claimOf(sources, part, status, staysPaced)));
   const [first] = claims.flat();
   return first === undefined ? [] : parts.map(({ namespace }, at) => claims[at]?.[0] ?? { ...first, namespace, kind: 'unchanged' });
 }

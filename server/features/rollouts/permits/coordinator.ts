@@ -223,10 +223,8 @@ export class Coordinator {
   /** A hold on an earlier write also stops values that contain it, unless those have worked and are therefore its fix. */
   #holdsOf({ ask, places }: Ticket): readonly KnownHold[] {
     const { values, contains = [] } = ask;
-    return this.#holds.of(
-      ask,
-      contains.length === 0 || places.some(({ pool }) => pool.proven.has(values)) ? [values] : [values, ...contains],
-    );
+    const digests = contains.length === 0 || places.some(({ pool }) => pool.proven.has(values)) ? [values] : [values, ...contains];
+    return this.#holds.of(ask, digests).filter(({ hold }) => hold.kind === 'write' || hold.values === values);
   }
 
   /** Queues a ticket. Unless somebody has left meanwhile, those before it cannot go, so it is the only one to examine. */
@@ -314,7 +312,7 @@ export class Coordinator {
   /** Whether a hold on a digest would stop nobody. A new coordinator cannot tell. */
   #isUnwanted(values: string, pool: Pool | undefined): boolean {
     if (pool === undefined || this.#nowMs < this.#openMs) return false;
-    for (const { ask } of pool.queue) if (ask.values === values || ask.contains?.includes(values) === true) return false;
+    for (const { ask } of pool.queue) if (ask.values === values) return false;
     return true;
   }
 

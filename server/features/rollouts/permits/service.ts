@@ -43,8 +43,10 @@ export async function requestPermit(
   for (const { namespace } of namespaces) requireSubscriber(services, call, namespace);
   if (status === 'stopped' && request.failure === undefined)
     for (const { namespace } of namespaces) services.instances.stopped([namespace, ...services.rules.sources(namespace)], instance);
-  const claims = async (): Promise<Ask['claims']> => claimsOf(services, namespaces, status);
-  const ask: Ask = { ...request, instance, name, callerId, service, contains: digestsOf(contained), claims: await claims() };
+  const asked = { ...request, instance, name, callerId, service, contains: digestsOf(contained) };
+  const staysPaced = (rollout: string): boolean => services.restarts.staysPaced(rollout, asked, namespaces);
+  const claims = async (): Promise<Ask['claims']> => claimsOf(services, namespaces, status, staysPaced);
+  const ask: Ask = { ...asked, claims: await claims() };
   if (ask.claims.length === 0) {
     // The switch may have been paced when it began.
     if (status !== 'requested' && services.engine.view(CLUSTER_GROUP).level >= SERVICES_LEVEL) agent.cancel(ask);
@@ -58,7 +60,8 @@ export async function requestPermit(
   const returning = namespaces.flatMap(({ namespace, leaves }) => (leaves === undefined ? [] : namespace));
   let atLimit: true | undefined;
   const onAtLimit = (): void => void (atLimit = true);
-  const state = await agent.request({ ask, waitMs, gone: call.gone(), returning, subject: JSON.stringify(namespaces), claims, onAtLimit });
+  const subject = JSON.stringify([namespaces, service, ask.values, contained]);
+  const state = await agent.request({ ask, waitMs, gone: call.gone(), returning, subject, claims, onAtLimit });
   return { state, atLimit };
 }
 
