@@ -91,7 +91,8 @@ export class Ending {
           `status: ${name} keeps ${describe(program.values ?? {})}, and no cause is named (${conditions.join() || 'unlisted'})`,
         );
     }
-    for (const { kind, namespace, service, name } of history.holds) {
+    for (const hold of history.holds) {
+      const { kind, namespace, service, name } = hold;
       const own = this.#programs.filter(({ pod }) => pod.service.name === service);
       // One that has had the values all along does not show that a program can still start with them.
       const proof = own.find(
@@ -99,6 +100,10 @@ export class Ending {
       );
       if (kind === 'rollback' && proof !== undefined)
         kernel().fail(`status: the hold of ${name} lasts, although ${proof.pod.name} serves with the published values`);
+      const isFixed = (one: Program): boolean =>
+        one.isServing && !this.#lagging().includes(one) && history.changedMs(one.pod.service.namespace) > history.heldMs(hold);
+      if (history.active.length === 0 && own.length > 0 && own.every(isFixed))
+        kernel().fail(`status: the hold of ${name} lasts, although every instance serves with newer values`);
     }
   }
 

@@ -44,6 +44,7 @@ export class History {
   readonly rolledBackMs = new Map<string, number>();
   readonly #moments: Moment[] = [];
   readonly #selected = new Set<string>();
+  readonly #heldMs = new Map<string, number>();
   readonly #scenario: Scenario;
   readonly #listener: HistoryListener;
 
@@ -68,6 +69,16 @@ export class History {
   /** When a value was published; infinite if it never was. */
   publishedMs(namespace: string, key: string, value: string | undefined): number {
     return this.#moments.find(({ published }) => published.get(namespace)?.[key] === value)?.atMs ?? Infinity;
+  }
+
+  /** When the published values of a namespace, with the inherited ones, last changed. */
+  changedMs(namespace: string): number {
+    return Math.max(...Object.entries(this.published(namespace)).map(([key, value]) => this.publishedMs(namespace, key, value)));
+  }
+
+  /** When a hold began. */
+  heldMs(hold: HoldRow): number {
+    return this.#heldMs.get(keyOf(hold)) ?? Infinity;
   }
 
   indexAt(atMs: number): number {
@@ -97,6 +108,7 @@ export class History {
     for (const hold of holds) {
       if (before.map(keyOf).includes(keyOf(hold))) continue;
       kernel().log('cluster', `hold ${keyOf(hold)} of a ${hold.kind}: ${hold.name} ${hold.cause}`);
+      this.#heldMs.set(keyOf(hold), kernel().nowMs);
       this.#listener.onHold(hold);
     }
     for (const rollout of changed) this.#listener.onRollout(rollout);

@@ -264,6 +264,8 @@ export class Instance implements Link {
       if (program.isStopped && !program.isLeaving) throw CRASH;
     };
     const healthy = async (): Promise<boolean> => {
+      // A check that begins in the same turn as the next `apply` is discarded, so it must not count as seen.
+      await Promise.resolve();
       const result = program.check();
       return result === 'hangs' ? new Promise(() => undefined) : result === 200;
     };

@@ -42,8 +42,6 @@ export class Promises {
   /** When an operator last made instances switch without permits, and last released holds. */
   forcedMs = -Infinity;
   releasedMs = -Infinity;
-  /** When an operator last rolled back at once, which ignores holds. */
-  immediateMs = -Infinity;
   readonly #fleet: Fleet;
   readonly #harms = new Map<string, Harm>();
   readonly #pasts = new WeakMap<Program, Past>();
@@ -178,8 +176,6 @@ export class Promises {
     // Other values that have worked are a fix, even if they fail later.
     const digest = this.#worked.get(`${service.name} ${describe(values)}`);
     if (digest !== undefined && !this.#heldDigests.has(digest)) return;
-    const isForced = this.immediateMs > kernel().nowMs - lagMs(service) - SILENT_MS;
-    if (isForced && this.#candidatesIn(program, program.values ?? {}).length > 0) return;
     const held = all.find(
       (one) => one.atMs > this.releasedMs + TRANSIT_MS && Object.entries(one.values).every(([key, value]) => values[key] === value),
     );

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { must } from '../../../lib/kernel/assert.ts';
 import { loadFleet } from './bundle.ts';
 import { MUTANTS } from './mutants.ts';
-import { type Action, type Scenario, type Service, drawScenario } from './scenario.ts';
+import { HOLD_SEEDS_FROM, drawScenario } from './scenario.ts';
 
 const SEEDS = { from: 5, count: 200 };
 /** Seeds that have raised an alarm. As with the mutants, a change of `drawScenario` needs new ones. */
@@ -13,7 +13,9 @@ const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
   'a pause names an instance that keeps being killed': [626, 1590, 1854, 3503],
   'an instance is listed between two requests for its permit': [2752],
   'an instance that starts ends the hold of a rollback in its source': [700_254],
-  'a fix that fails late, and an immediate rollback, get past a hold': [1_402_280, 1_402_731, 1_500_489],
+  'a fix that fails late gets past a hold, and an immediate rollback does not': [1_402_280, 1_402_731, 1_500_489],
+  'a write to another key uncovers no held values': [1_500_783, 10_000_144, 10_000_202, 10_000_434, 10_000_567, 10_000_580],
+  'a fix in a source ends the hold in its consumer': [10_000_299],
   'the return from a candidate ends no hold of a write': [800_793, 900_900, 900_907, 901_121, 901_932],
   'a restart for a write beneath a candidate is not blamed on it': [700_130, 803_540],
   'an instance that never served with a candidate, or never got it, does not reject it': [803_622, 900_568, 900_869],
@@ -29,22 +31,8 @@ const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
   'an instance that leaves is not judged by a failure that has ended': [1_500_550],
   'an instance that shuts down with a failure is not selected': [1_506_162],
   'a failure frees no permit before the report of the outage': [1_100_994],
-  'the checks keep to the conditions of the guide': [1946, 2217, 2330, 2341, 2392, 2468, 2796, 2846],
+  'the checks keep to the conditions of the guide': [1946, 2217, 2330, 2341, 2392, 2468, 2796, 2846, 1_515_109],
 };
-
-/** Three instances under `run`, of which one may be down. */
-function scenarioOf(steps: Readonly<Record<number, Action>>, more: Partial<Service> = {}): Scenario {
-  const program = { checked: true, fallback: false, ignores: null, startMs: 300, restarts: true, pollMs: 0, reloadMs: 0 };
-  const service = { name: 'web', namespace: 'shop', size: 3, fromMs: -15_000, startupTimeoutMs: 20_000, liveness: null };
-  return {
-    seed: 1,
-    plan: { stages: [1, 100], bake: '60s', timeout: '40s', maxSilent: 5, healthUrl: undefined, maxUnavailable: 1 },
-    inherits: false,
-    paceWrites: true,
-    services: [{ ...service, ...program, driver: 'run', ...more }],
-    steps: Object.entries(steps).map(([atMs, action]) => ({ id: atMs, atMs: Number(atMs), action })),
-  };
-}
 
 test('a fleet keeps every promise while programs fail, pods are replaced, leaders change and messages get lost', async ({ annotate }) => {
   const { runSeeds, explain } = await loadFleet();
@@ -59,49 +47,16 @@ test('a fleet keeps every promise while programs fail, pods are replaced, leader
   expect(Object.keys(seen)).toEqual(expect.arrayContaining([...ends, 'hold of a write']));
 });
 
+test('a fleet keeps every promise while operators act on top of a hold', async () => {
+  const lines: string[] = [];
+  const { failed, seen } = await (await loadFleet()).runSeeds(HOLD_SEEDS_FROM, 50, (line) => void lines.push(line));
+  expect(failed, lines.join('\n')).toEqual([]);
+  expect(seen['hold of a write']).toBeGreaterThan(25);
+});
+
 test.each(Object.entries(REGRESSIONS))('%s', async (_, seeds) => {
   const { runSeed } = await loadFleet();
   for (const seed of seeds) expect((await runSeed(seed)).alarm, `seed ${seed}`).toBeNull();
-});
-
-test.each(['run', 'agent', 'subscribe'] as const)(
-  'a rejection under %s uncovers no write that is held beneath the candidate',
-  async (driver) => {
-    const harm = { service: 'web', effect: 'errors', afterMs: 0, pod: null } as const;
-    const steps = {
-      0: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v1', harm: { ...harm, afterMs: 45_000 } },
-      5000: { type: 'scale-up', service: 'web' },
-      5100: { type: 'write', namespace: 'shop', key: 'pool', value: 'v2', harm },
-    } as const;
-    const { alarm, seen } = await (await loadFleet()).simulate(scenarioOf(steps, { driver, fallback: true }));
-    expect([alarm, seen]).toEqual([null, expect.arrayContaining(['hold of a write', 'rolled-back rejected'])]);
-  },
-);
-
-test('a new leader does not blame a candidate for the death of an instance that was failing before', async () => {
-  const target = { service: 'web', pod: 0, afterMs: 0 };
-  const steps = {
-    0: { type: 'illness', ...target, forMs: 40_000 },
-    20_000: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v1', harm: null },
-    30_000: { type: 'kill', ...target },
-    35_000: { type: 'election', node: 0, forMs: 2000 },
-  } as const;
-  const { alarm, seen } = await (await loadFleet()).simulate(scenarioOf(steps));
-  expect([alarm, seen]).toEqual([null, expect.arrayContaining(['published'])]);
-});
-
-test('the checks notice a skipped bake, also if the value hangs just before the next stage', async () => {
-  const harm = { service: 'web', effect: 'hang', afterMs: 3000, pod: null } as const;
-  const scenario = scenarioOf({ 0: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v1', harm } }, { size: 8 });
-  const roomy = { ...scenario, plan: { ...scenario.plan, maxUnavailable: 2 } };
-  const mutant = {
-    name: 'a short bake',
-    file: 'server/features/rollouts/decide.ts',
-    find: 'nowMs + planMs(head.plan.bake)',
-    put: 'nowMs + 1000',
-  };
-  expect((await (await loadFleet(mutant)).simulate(roomy)).alarm?.message).toMatch(/^containment: v1 has reached/);
-  expect((await (await loadFleet()).simulate(roomy)).alarm).toBeNull();
 });
 
 test.each(MUTANTS)('the checks notice $name', async (mutant) => {

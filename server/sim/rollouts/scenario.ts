@@ -128,6 +128,10 @@ const WEIGHTS: Readonly<Record<Action['type'], number>> = {
   loss: 2,
 };
 
+/** From this seed on, a run begins with a bad write, and operators act on top of its hold. Other seeds rarely get that far. */
+export const HOLD_SEEDS_FROM = 10_000_000;
+const HOLD_WEIGHTS: Partial<typeof WEIGHTS> = { rollout: 7, write: 4, rollback: 6, replace: 1, election: 1 };
+
 export function namespacesOf({ inherits, services }: Pick<Scenario, 'inherits' | 'services'>): readonly string[] {
   return [...new Set([...(inherits ? [SOURCE] : []), ...services.map(({ namespace }) => namespace)])];
 }
@@ -179,12 +183,19 @@ export function drawScenario(seed: number): Scenario {
   const stages = random.pick([[1, 100], [1, 100], [1, 50, 100], [50, 100], [100]]);
   // The timeout covers the slowest program, and the bake time the latest failure with the check that finds it.
   const plan = { stages, bake: '15s', timeout: '40s', maxSilent: 5, maxUnavailable: random.pick(['25%', '25%', '50%', 1]) };
-  const used = Object.entries(WEIGHTS).filter(([type]) => type === 'rollout' || random.chance(0.6));
+  const holds = seed >= HOLD_SEEDS_FROM;
+  const used = Object.entries(holds ? HOLD_WEIGHTS : WEIGHTS).filter(([type]) => holds || type === 'rollout' || random.chance(0.6));
   const types = used.flatMap(([type, weight]) => Array.from({ length: weight }, () => type as Action['type']));
   const steps: Scenario['steps'][number][] = [];
   const count = 2 + random.int(7);
   const sure = random.int(2);
   let [atMs, last] = [0, 'shop'];
+  if (holds) {
+    const write = drawAction(random, 'write', 'bad', { inherits, services }, last) as Change;
+    const harm: Harm = { service: 'web', effect: random.pick(['crash', 'errors']), afterMs: 0, pod: null };
+    steps.push({ id: 'bad', atMs, action: { ...write, harm } });
+    atMs += random.int(40_000);
+  }
   for (let at = 0; at < count; at++) {
     const type = at === sure ? random.pick(['rollout', 'rollout', 'write'] as const) : random.pick(types);
     const action = drawAction(random, type, String(at + 1), { inherits, services }, last);

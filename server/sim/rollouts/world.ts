@@ -128,9 +128,9 @@ class World implements Fleet {
     if (action.type === 'rollback') {
       const rollout = [...this.history.rollouts.values()].findLast(({ namespace }) => namespace === action.namespace);
       // The call may take effect at any time until it returns.
-      if (action.immediate) promises.forcedMs = promises.immediateMs = Infinity;
+      if (action.immediate) promises.forcedMs = Infinity;
       if (rollout !== undefined) await operator.control(rollout, 'rollback', action.immediate);
-      if (action.immediate) promises.forcedMs = promises.immediateMs = kernel().nowMs;
+      if (action.immediate) promises.forcedMs = kernel().nowMs;
     } else if (action.type === 'release') {
       promises.releasedMs = Infinity;
       await operator.release(action.namespace);

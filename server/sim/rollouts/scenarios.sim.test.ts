@@ -1,0 +1,108 @@
+/** Sequences of steps that seeds rarely draw. */
+import { describe, expect, test } from 'vitest';
+import { loadFleet } from './bundle.ts';
+import type { Action, Scenario, Service } from './scenario.ts';
+
+const { simulate } = await loadFleet();
+const ERRORS = { service: 'web', effect: 'errors', afterMs: 0, pod: null } as const;
+
+/** Three instances under `run`, of which one may be down. */
+function scenarioOf(steps: Readonly<Record<number, Action>>, more: Partial<Service> = {}): Scenario {
+  const program = { checked: true, fallback: false, ignores: null, startMs: 300, restarts: true, pollMs: 0, reloadMs: 0 };
+  const service = { name: 'web', namespace: 'shop', size: 3, fromMs: -15_000, startupTimeoutMs: 20_000, liveness: null };
+  return {
+    seed: 1,
+    plan: { stages: [1, 100], bake: '60s', timeout: '40s', maxSilent: 5, healthUrl: undefined, maxUnavailable: 1 },
+    inherits: false,
+    paceWrites: true,
+    services: [{ ...service, ...program, driver: 'run', ...more }],
+    steps: Object.entries(steps).map(([atMs, action]) => ({ id: atMs, atMs: Number(atMs), action })),
+  };
+}
+
+/** Plays a scenario, which has to keep every promise. @returns the values of each start of a pod */
+async function play(scenario: Scenario): Promise<(pod: string) => readonly string[]> {
+  const trace: string[] = [];
+  const { alarm } = await simulate(scenario, (line) => void trace.push(line));
+  expect(alarm).toBeNull();
+  return (pod) => trace.flatMap((line) => new RegExp(` ${pod} +starts with (.*)`).exec(line)?.[1] ?? []);
+}
+
+describe.each(['run', 'agent', 'subscribe'] as const)('under %s', (driver) => {
+  const pods = ['web-1', 'web-2', 'web-3'];
+  const oneStage = (scenario: Scenario): Scenario => ({ ...scenario, plan: { ...scenario.plan, stages: [100] } });
+
+  test.each([false, true])(
+    'the rollback of a fix neither uncovers the held write nor undoes a later one; immediate: %s',
+    async (immediate) => {
+      const steps = {
+        0: { type: 'write', namespace: 'shop', key: 'mode', value: 'v1', harm: ERRORS },
+        40_000: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v2', harm: null },
+        65_000: { type: 'write', namespace: 'shop', key: 'pool', value: 'v3', harm: null },
+        95_000: { type: 'rollback', namespace: 'shop', immediate },
+      } as const;
+      const startsOf = await play(oneStage(scenarioOf(steps, { driver, fallback: true })));
+      for (const pod of pods) expect(startsOf(pod).join(', ')).toMatch(/mode=v2 pool=v3, mode=(v1-fixed|retry0) pool=v3/);
+    },
+  );
+
+  test('a rejection does not undo what another rollout has published meanwhile', async () => {
+    const steps = {
+      0: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v1', harm: null },
+      40_000: { type: 'rollout', namespace: 'shared', key: 'broker', value: 'v2', harm: { ...ERRORS, afterMs: 45_000 } },
+    } as const;
+    const startsOf = await play({ ...oneStage(scenarioOf(steps, { driver })), inherits: true });
+    expect(startsOf('web-1').slice(-2)).toEqual(['broker=v2 mode=v1 pool=v0', 'broker=v0 mode=v1 pool=v0']);
+  });
+
+  const fixBeneathCandidate = {
+    0: { type: 'write', namespace: 'shared', key: 'broker', value: 'v1', harm: ERRORS },
+    40_000: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v2', harm: null },
+    45_000: { type: 'write', namespace: 'shared', key: 'broker', value: 'v3', harm: null },
+    80_000: { type: 'rollback', namespace: 'shop', immediate: false },
+  } as const;
+
+  test("a fix in a source ends its consumer's hold, also if it arrives with a candidate", async () => {
+    const startsOf = await play({ ...scenarioOf(fixBeneathCandidate, { driver, fallback: true, size: 1 }), inherits: true });
+    expect(startsOf('web-1').at(-1)).toBe('broker=v3 mode=v0 pool=v0');
+  });
+});
+
+test.each(['run', 'agent', 'subscribe'] as const)(
+  'a rejection under %s uncovers no write that is held beneath the candidate',
+  async (driver) => {
+    const steps = {
+      0: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v1', harm: { ...ERRORS, afterMs: 45_000 } },
+      5000: { type: 'scale-up', service: 'web' },
+      5100: { type: 'write', namespace: 'shop', key: 'pool', value: 'v2', harm: ERRORS },
+    } as const;
+    const { alarm, seen } = await simulate(scenarioOf(steps, { driver, fallback: true }));
+    expect([alarm, seen]).toEqual([null, expect.arrayContaining(['hold of a write', 'rolled-back rejected'])]);
+  },
+);
+
+test('a new leader does not blame a candidate for the death of an instance that was failing before', async () => {
+  const target = { service: 'web', pod: 0, afterMs: 0 };
+  const steps = {
+    0: { type: 'illness', ...target, forMs: 40_000 },
+    20_000: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v1', harm: null },
+    30_000: { type: 'kill', ...target },
+    35_000: { type: 'election', node: 0, forMs: 2000 },
+  } as const;
+  const { alarm, seen } = await simulate(scenarioOf(steps));
+  expect([alarm, seen]).toEqual([null, expect.arrayContaining(['published'])]);
+});
+
+test('the checks notice a skipped bake, also if the value hangs just before the next stage', async () => {
+  const harm = { service: 'web', effect: 'hang', afterMs: 3000, pod: null } as const;
+  const scenario = scenarioOf({ 0: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v1', harm } }, { size: 8 });
+  const roomy = { ...scenario, plan: { ...scenario.plan, maxUnavailable: 2 } };
+  const mutant = {
+    name: 'a short bake',
+    file: 'server/features/rollouts/decide.ts',
+    find: 'nowMs + planMs(head.plan.bake)',
+    put: 'nowMs + 1000',
+  };
+  expect((await (await loadFleet(mutant)).simulate(roomy)).alarm?.message).toMatch(/^containment: v1 has reached/);
+  expect((await simulate(roomy)).alarm).toBeNull();
+});
