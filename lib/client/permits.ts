@@ -7,6 +7,7 @@ import {
   type PermitState,
   SWITCH_NAMESPACES_MAX,
   type SwitchStatus,
+  WAS_HELD_HEADER,
   isAvailability,
 } from '../contract/restarts.ts';
 import { INSTANCE_HEADER, REPORT_MS, SILENT_MS } from '../contract/rollouts.ts';
@@ -17,7 +18,7 @@ import { pause } from './environment.ts';
 import { ConfmanError, isNotFound } from './errors.ts';
 import type { Exchange } from './exchange.ts';
 import type { Outage } from './instance/types.ts';
-import { type PendingWrite, type Switch, contains, digestOf, pacedParts, pendingWrites } from './switch.ts';
+import { type PendingWrite, type Switch, contains, digestOf, pacedParts, pendingWrites, withUncoveredKeys } from './switch.ts';
 import { isUnknownField } from './view/reporter.ts';
 
 export type WaitReason = 'waiting' | 'held' | 'unreachable';
@@ -34,6 +35,8 @@ export interface PermitOptions {
 type Target = Pick<PermitRequest, 'values' | 'namespaces'> & {
   /** See `CONTAINS_HEADER`. */
   readonly contained?: readonly string[];
+  /** See `WAS_HELD_HEADER`. */
+  wasHeld?: boolean;
 };
 
 /** What a wait for a permit has learned. A wait that replaces another one takes this over, or frequent writes would prolong an outage. */
@@ -42,6 +45,7 @@ interface Delay {
   readonly patienceMs: number;
   reason: WaitReason | null;
   giveUpMs: number;
+  wasHeld?: boolean;
 }
 
 /** Time for a renewal, and for final reports before the caller goes on. */
@@ -110,14 +114,15 @@ export class Permits {
     if ([...parts.values()].some(({ keys, candidate }) => (keys ?? candidate) !== undefined))
       this.#pending = pendingWrites(this.#pending, change);
     const contained = this.#pending.filter((one) => one.digest !== values && contains(change.to, one)).map(({ digest }) => digest);
-    const target = { values, namespaces: [...parts.values()].slice(0, SWITCH_NAMESPACES_MAX), contained };
+    const namespaces = withUncoveredKeys([...parts.values()], this.#pending, change).slice(0, SWITCH_NAMESPACES_MAX);
+    const target: Target = { values, namespaces, contained, wasHeld: (this.#delay ?? holding?.target)?.wasHeld };
     if (holding !== null && change.mayServe === true) await this.#recheck({ ...holding.target, namespaces: target.namespaces }, signal);
     if (holding !== null || change.failing === true) return void this.#hold(target, holding?.origin ?? change.from);
     const waiting = linkedSignal(this.#closed.signal, ...(signal === undefined ? [] : [signal]));
     const delay = (this.#delay = this.#nextDelay(target));
     try {
       const state = await this.#wait(target, delay, waiting.signal, (reason) => {
-        if (reason === 'held') this.#noteHeld(change);
+        if (reason === 'held') this.#noteHeld(change, target, delay);
         onDelay?.(reason);
       });
       this.#released = null;
@@ -221,7 +226,8 @@ export class Permits {
   }
 
   /** Held values that a candidate overrides are pending too, even if the program has run them before. */
-  #noteHeld(change: Switch): void {
+  #noteHeld(change: Switch, target: Target, delay: Delay): void {
+    target.wasHeld = delay.wasHeld = true;
     if (change.from.some(({ rollout }) => rollout !== undefined))
       this.#pending = pendingWrites(this.#pending, { ...change, from: change.from.map((one) => ({ ...one, rollout: undefined })) });
   }
@@ -338,12 +344,13 @@ export class Permits {
   }
 
   /** @returns null if the request has failed */
-  async #request({ contained = [], ...body }: PermitRequest & Target, signal: AbortSignal): Promise<Permit | null> {
+  async #request({ contained = [], wasHeld = false, ...body }: PermitRequest & Target, signal: AbortSignal): Promise<Permit | null> {
     const { service } = this.#options;
     const headers = {
       [INSTANCE_HEADER]: this.id,
       ...(service === undefined ? {} : { [SERVICE_HEADER]: service }),
       ...(contained.length === 0 ? {} : { [CONTAINS_HEADER]: contained.join() }),
+      ...(wasHeld ? { [WAS_HELD_HEADER]: 'true' } : {}),
     };
     const lasting = body.status === 'waiting' || body.status === 'held';
     const timeoutMs = body.status === 'requested' ? askMs : body.status === 'stopped' ? stopMs : requestMs;

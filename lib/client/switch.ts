@@ -142,3 +142,15 @@ export function pendingWrites(before: readonly PendingWrite[], { from, to, uses 
     ? kept
     : [...kept.slice(0, CONTAINS_MAX - 1), { digest, changes }];
 }
+
+/** Adds the keys of pending writes that a candidate has overridden. The return from it tries them for the first time. */
+export function withUncoveredKeys(
+  parts: readonly NamespaceSwitch[],
+  pending: readonly PendingWrite[],
+  { from, to }: Switch,
+): readonly NamespaceSwitch[] {
+  const uncovered = pending.filter((one) => contains(to, one) && !contains(from, one)).flatMap(({ changes }) => changes);
+  const keys = [...new Set(uncovered.map(({ key }) => key))];
+  const isReturn = ({ leaves, keys: written }: NamespaceSwitch): boolean => leaves !== undefined && written === undefined;
+  return parts.map((part) => (keys.length > 0 && isReturn(part) ? { ...part, keys: keys.length > SWITCH_KEYS_MAX ? [] : keys } : part));
+}

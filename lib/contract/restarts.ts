@@ -22,6 +22,8 @@ export type UnavailableState = (typeof UNAVAILABLE_STATES)[number];
 
 /** With commas, the digests of earlier writes that the requested values still contain. A hold on one of them applies too. */
 export const CONTAINS_HEADER = 'x-confman-contains';
+/** `true` if the instance has been held back since its last switch. An immediate rollback then does not end the pacing of writes. */
+export const WAS_HELD_HEADER = 'x-confman-was-held';
 export const CONTAINS_MAX = 8;
 export const DIGEST = /^[\w-]{1,64}$/;
 

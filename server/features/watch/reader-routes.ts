@@ -12,7 +12,7 @@ import type { Call } from '../../services/call.ts';
 import type { ApiRequest } from '../../http/exchange.ts';
 import { INSTANCE_HEADER } from '../../../lib/contract/rollouts.ts';
 import { FIRST_KEY_HEADER, SERVICE_HEADER } from '../../../lib/contract/instances.ts';
-import { CONTAINS_HEADER } from '../../../lib/contract/restarts.ts';
+import { CONTAINS_HEADER, WAS_HELD_HEADER } from '../../../lib/contract/restarts.ts';
 import { Permit, PermitRequest } from '../../../lib/contract/schemas/restarts.ts';
 import { requestPermit } from '../rollouts/permits/service.ts';
 import { type InstanceCaller, instanceOf } from '../rollouts/instances.ts';
@@ -120,13 +120,15 @@ export const readerRoutes = [
       ...FIRST_KEY_DOC,
       'X-Confman-Service': 'Its service; by default `unnamed`',
       'X-Confman-Contains': 'With commas: digests of earlier writes that `values` still contain',
+      'X-Confman-Was-Held': '`true` if the instance has been held back since its last switch',
       'X-Confman-Client': 'Its name; by default that of its API key',
     },
     answers: { 200: { description: 'The state of the permit', schema: Permit } },
     handle: async ({ api, call, body, request }) => {
       const declared = { service: header(request.raw, SERVICE_HEADER) };
       const instance = instanceOf(ownerOf(api, request, call), header(request.raw, INSTANCE_HEADER), readerName(request, call), declared);
-      return plainAnswer(await requestPermit(api.services, call, instance, body, header(request.raw, CONTAINS_HEADER)));
+      const holds = { contained: header(request.raw, CONTAINS_HEADER), wasHeld: header(request.raw, WAS_HELD_HEADER) === 'true' };
+      return plainAnswer(await requestPermit(api.services, call, instance, body, holds));
     },
   }),
 ];

@@ -20,6 +20,8 @@ function scenarioOf(steps: Readonly<Record<number, Action>>, more: Partial<Servi
   };
 }
 
+const oneStage = (scenario: Scenario): Scenario => ({ ...scenario, plan: { ...scenario.plan, stages: [100] } });
+
 /** Plays a scenario, which has to keep every promise. @returns the values of each start of a pod */
 async function play(scenario: Scenario): Promise<(pod: string) => readonly string[]> {
   const trace: string[] = [];
@@ -30,7 +32,6 @@ async function play(scenario: Scenario): Promise<(pod: string) => readonly strin
 
 describe.each(['run', 'agent', 'subscribe'] as const)('under %s', (driver) => {
   const pods = ['web-1', 'web-2', 'web-3'];
-  const oneStage = (scenario: Scenario): Scenario => ({ ...scenario, plan: { ...scenario.plan, stages: [100] } });
 
   test.each([false, true])(
     'the rollback of a fix neither uncovers the held write nor undoes a later one; immediate: %s',
@@ -65,6 +66,35 @@ describe.each(['run', 'agent', 'subscribe'] as const)('under %s', (driver) => {
   test("a fix in a source ends its consumer's hold, also if it arrives with a candidate", async () => {
     const startsOf = await play({ ...scenarioOf(fixBeneathCandidate, { driver, fallback: true, size: 1 }), inherits: true });
     expect(startsOf('web-1').at(-1)).toBe('broker=v3 mode=v0 pool=v0');
+  });
+});
+
+describe('after the rollback of a fix', () => {
+  const rolledBack = (immediate: boolean): Readonly<Record<number, Action>> => ({
+    0: { type: 'write', namespace: 'shop', key: 'mode', value: 'v1', harm: ERRORS },
+    40_000: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v2', harm: null },
+    80_000: { type: 'rollback', namespace: 'shop', immediate },
+  });
+  const reachedBy = async (value: string, steps: Readonly<Record<number, Action>>): Promise<number> => {
+    const startsOf = await play(oneStage(scenarioOf(steps, { fallback: true, size: 5 })));
+    return [1, 2, 3, 4, 5].filter((number) => startsOf(`web-${number}`).some((values) => values.includes(`mode=${value} `))).length;
+  };
+
+  test.each([false, true])('a release lets one more instance try the write, which is then held again; immediate: %s', async (immediate) => {
+    const steps = {
+      100_000: { type: 'release', namespace: 'shop' },
+      160_000: { type: 'write', namespace: 'shop', key: 'pool', value: 'v3', harm: null },
+    } as const;
+    expect(await reachedBy('v1', { ...rolledBack(immediate), ...steps })).toBe(2);
+  });
+
+  test('another bad write reaches one instance, although the rollback was immediate and the nodes restart', async () => {
+    const steps = {
+      100_000: { type: 'write', namespace: 'shop', key: 'mode', value: 'v3', harm: ERRORS },
+      102_000: { type: 'node-restart', node: 0, forMs: 500 },
+      110_000: { type: 'node-restart', node: 1, forMs: 500 },
+    } as const;
+    expect(await reachedBy('v3', { ...rolledBack(true), ...steps })).toBe(1);
   });
 });
 

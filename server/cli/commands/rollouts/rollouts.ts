@@ -120,12 +120,11 @@ export async function status(run: Run, args: readonly string[]): Promise<undefin
       return print(run.io, output, { ...preview, restarts }, () => linesText([noRolloutText(namespace, restarts), ...connected]));
     const { data } = await client.changeRequests.rollout({ namespace, number }, read);
     const returning = data.state === 'rolled-back' && data.id === preview.latest?.id ? (restarts?.returning ?? 0) : 0;
+    const advice = data.immediate === true ? '' : `. To return all at once: ${immediateCommand(data)}`;
     const lines = [
       `${namespace} #${number}: ${data.status}`,
       ...resumeLines(data),
-      ...(returning === 0
-        ? []
-        : [`still on the candidate: ${countOf(returning, 'instance')}. To return all at once: ${immediateCommand(data)}`]),
+      ...(returning === 0 ? [] : [`still on the candidate: ${countOf(returning, 'instance')}${advice}`]),
       ...connected,
       ...stageLines(data),
       ...(data.services ?? []).map((service) => `service ${service.name}: ${serviceProgress(data, service)}`),

@@ -11,6 +11,14 @@ import type { Ask, Claim } from './messages.ts';
 
 type Sources = Pick<Services, 'engine' | 'rules'> & { readonly selections: Selections };
 
+interface Claimant {
+  readonly status: Ask['status'];
+  /** Whether it asks for a held write, which not even an immediate rollback gives it. */
+  readonly isHeld: () => boolean;
+  /** See `WAS_HELD_HEADER`. */
+  readonly wasHeld: boolean;
+}
+
 /** The limit of direct writes to some keys; without keys, to any. */
 export function writeLimit({ rules }: Pick<Services, 'rules'>, namespace: string, keys: readonly string[] = []): MaxUnavailable | null {
   return rules.pacing(namespace, keys.length > 0 ? keys : ['', ...rules.folders(namespace)]);
@@ -28,37 +36,27 @@ async function planOf({ rules, selections }: Sources, namespace: string, id: str
 async function claimOf(
   sources: Sources,
   { namespace, keys, candidate, leaves }: NamespaceSwitch,
-  status: Ask['status'],
-  staysPaced: (rollout: string) => boolean,
+  { status, isHeld, wasHeld }: Claimant,
 ): Promise<readonly Claim[]> {
   const ofRollout = async (id: string, kind: Claim['kind']): Promise<readonly Claim[]> => {
-    const plan = await planOf(sources, namespace, id, () => kind === 'rollback' && !staysPaced(id));
+    const plan = await planOf(sources, namespace, id, () => kind === 'rollback' && !isHeld());
     return plan?.maxUnavailable === undefined ? [] : [{ namespace, kind, max: plan.maxUnavailable, timeoutMs: planMs(plan.timeout) }];
   };
   if (candidate !== undefined) return ofRollout(candidate, 'candidate');
   const rollback = leaves === undefined ? null : await ofRollout(leaves, 'rollback');
   const max = keys === undefined ? null : writeLimit(sources, namespace, keys);
-  // An immediate rollback does not wait for a write that comes with it.
-  if (max === null || rollback?.length === 0) return rollback ?? [];
+  // An immediate rollback does not wait for a write that comes with it, unless that is the fix or the release of a hold.
+  if (max === null || (rollback?.length === 0 && !wasHeld)) return rollback ?? [];
   const timeoutMs = planMs(sources.rules.rollout(namespace, keys).plan.timeout);
   return [{ namespace, kind: 'write', max, timeoutMs, keys: status === 'switching' || status === 'failed' ? keys : undefined }];
 }
 
-/**
- * Empty if the switch is not paced. Nothing is while a node of an earlier release could be the coordinator.
- *
- * @param staysPaced whether an immediate rollback does not apply to the instance
- */
-export async function claimsOf(
-  sources: Sources,
-  parts: readonly NamespaceSwitch[],
-  status: Ask['status'],
-  staysPaced: (rollout: string) => boolean,
-): Promise<readonly Claim[]> {
+/** Empty if the switch is not paced. Nothing is while a node of an earlier release could be the coordinator. */
+export async function claimsOf(sources: Sources, parts: readonly NamespaceSwitch[], claimant: Claimant): Promise<readonly Claim[]> {
   if (sources.engine.view(CLUSTER_GROUP).level < SERVICES_LEVEL) return [];
   // An instance that is down counts under every limit, and needs none of its own.
-  if (isAvailability(status)) return parts.map(({ namespace }) => ({ namespace, kind: 'unchanged', max: 1, timeoutMs: 0 }));
-  const claims = await Promise.all(parts.map(async (part) => claimOf(sources, part, status, staysPaced)));
+  if (isAvailability(claimant.status)) return parts.map(({ namespace }) => ({ namespace, kind: 'unchanged', max: 1, timeoutMs: 0 }));
+  const claims = await Promise.all(parts.map(async (part) => claimOf(sources, part, claimant)));
   const [first] = claims.flat();
   return first === undefined ? [] : parts.map(({ namespace }, at) => claims[at]?.[0] ?? { ...first, namespace, kind: 'unchanged' });
 }

@@ -172,7 +172,7 @@ export class PermitJob {
   /** Whether a rollback may yet uncover the held values. Instances that run a candidate in their place do not ask for them. */
   async #isCovered(known: KnownHold, nowMs: number): Promise<boolean> {
     const { hold, keys, coveredMs } = known;
-    if (coveredMs === null || hold.kind !== 'write' || writeLimit(this.#parts, hold.namespace) === null) return false;
+    if (coveredMs === null || hold.kind !== 'write') return false;
     const selection = await this.#parts.selections.latest(hold.namespace);
     const state = selection?.rollout?.head.state;
     const isRecent = nowMs - coveredMs < UNUSED_MS;
@@ -185,13 +185,13 @@ export class PermitJob {
 
   async #reasonToEnd(known: KnownHold, nowMs: number): Promise<string | null> {
     if (known.outcome === 'recovered') return 'the values have worked after all';
+    if (known.hold.kind === 'write' && writeLimit(this.#parts, known.hold.namespace) === null) return 'writes are no longer paced';
     if (await this.#isCovered(known, nowMs)) return null;
     const { hold, stored, outcome, usedMs } = known;
     const unusedMs = nowMs - usedMs;
     if (outcome === 'replaced' && unusedMs >= CHECK_MS) return 'newer values have worked';
     if (unusedMs < UNUSED_MS) return null;
     if (hold.kind === 'rollback') return 'no instance waits to return';
-    if (writeLimit(this.#parts, hold.namespace) === null) return 'writes are no longer paced';
     const changedMs = await this.#changedMs(hold.namespace);
     return changedMs === undefined || changedMs === stored?.changedMs ? null : 'the namespace has a newer write';
   }

@@ -1,5 +1,4 @@
 /** Everything that a node keeps for restarts, and the requests between nodes about them. */
-import { LRUCache } from 'lru-cache';
 import { SERVICES_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import { CONDITIONS, type Condition } from '../../../../lib/contract/restarts.ts';
 import type { InstanceCondition, Restarts } from '../../../../lib/contract/schemas/restarts.ts';
@@ -14,7 +13,7 @@ import { unavailableOf } from '../conditions.ts';
 import { PermitAgent } from './agent.ts';
 import { Fallbacks } from './fallbacks.ts';
 import { PermitJob } from './job.ts';
-import { type Ask, type Batch, type BatchResponse, type Claim, PERMITS_METHOD, RESTARTS_METHOD, isAsking } from './messages.ts';
+import { type Ask, type Batch, type BatchResponse, type Claim, PERMITS_METHOD, RESTARTS_METHOD } from './messages.ts';
 
 const RELAY_MS = 1000;
 export const LISTED_MAX = 1000;
@@ -52,7 +51,6 @@ export class RestartNode {
   readonly methods: readonly NodeMethod[];
   readonly #engine: Services['engine'];
   readonly #stopping: AbortSignal;
-  readonly #heldRollbacks = new LRUCache<string, true>({ max: 1000 });
 
   /** @param onChange called when the condition of an instance has changed */
   constructor(parts: ConstructorParameters<typeof PermitJob>[0], openMax: number, stopping: AbortSignal, onChange: () => void) {
@@ -66,7 +64,7 @@ export class RestartNode {
       const { leader, stale, condition } = engine.view(CLUSTER_GROUP);
       return leader !== null && !stale && condition === 'ok';
     };
-    const isHeld = (ask: Ask): boolean => this.#holdsOn(ask, ask.claims).length > 0;
+    const isHeld = (ask: Ask): boolean => this.holdsOn(ask, ask.claims).length > 0;
     const id = `${engine.nodeId} ${Buffer.from(sources.randomBytes(6)).toString('hex')}`;
     this.#engine = engine;
     this.#stopping = stopping;
@@ -86,18 +84,8 @@ export class RestartNode {
     return this.#allHolds().filter(({ namespace }) => selects(selector, namespace));
   }
 
-  /**
-   * Whether the immediate rollback of a rollout has met a held write of the service. It then stays paced, or a fix or a release would
-   * reach all instances at once.
-   */
-  staysPaced(rollout: string, ask: Omit<Ask, 'claims'>, parts: readonly Pick<Claim, 'namespace'>[]): boolean {
-    const key = `${rollout} ${ask.service}`;
-    if (isAsking(ask.status) && this.#holdsOn(ask, parts).some(({ kind }) => kind === 'write')) this.#heldRollbacks.set(key, true);
-    return this.#heldRollbacks.has(key);
-  }
-
   /** The holds that stop a switch in any of its namespaces. */
-  #holdsOn({ service, values, contains = [] }: Omit<Ask, 'claims'>, parts: readonly Pick<Claim, 'namespace'>[]): readonly HoldRow[] {
+  holdsOn({ service, values, contains = [] }: Omit<Ask, 'claims'>, parts: readonly Pick<Claim, 'namespace'>[]): readonly HoldRow[] {
     return this.#allHolds().filter(
       (hold) =>
         (hold.values === values || (hold.kind === 'write' && contains.includes(hold.values))) &&

@@ -15,7 +15,7 @@ import type { HoldRow } from '../../../state/types.ts';
 import type { Connected } from '../observation.ts';
 import type { RolloutServices } from '../runtime.ts';
 import { claimsOf } from './claims.ts';
-import type { Ask } from './messages.ts';
+import { type Ask, isAsking } from './messages.ts';
 import { LISTED_MAX } from './node.ts';
 import { restartsOfSources } from './sources.ts';
 
@@ -30,13 +30,18 @@ function digestsOf(header: string): readonly string[] | undefined {
   throw new ServiceError('invalid-parameter', `X-Confman-Contains has up to ${CONTAINS_MAX} digests like "values", separated by commas`);
 }
 
-/** @param contained the header `X-Confman-Contains` */
+/** The headers `X-Confman-Contains` and `X-Confman-Was-Held`. */
+interface HoldHeaders {
+  readonly contained: string | undefined;
+  readonly wasHeld: boolean;
+}
+
 export async function requestPermit(
   services: RolloutServices,
   call: Call,
   { instance, name, callerId, service }: Connected,
   { namespaces, ...request }: PermitRequest,
-  contained = '',
+  { contained = '', wasHeld }: HoldHeaders,
 ): Promise<Permit> {
   const { agent } = services.restarts;
   const { status } = request;
@@ -44,8 +49,8 @@ export async function requestPermit(
   if (status === 'stopped' && request.failure === undefined)
     for (const { namespace } of namespaces) services.instances.stopped([namespace, ...services.rules.sources(namespace)], instance);
   const asked = { ...request, instance, name, callerId, service, contains: digestsOf(contained) };
-  const staysPaced = (rollout: string): boolean => services.restarts.staysPaced(rollout, asked, namespaces);
-  const claims = async (): Promise<Ask['claims']> => claimsOf(services, namespaces, status, staysPaced);
+  const isHeld = (): boolean => isAsking(status) && services.restarts.holdsOn(asked, namespaces).some(({ kind }) => kind === 'write');
+  const claims = async (): Promise<Ask['claims']> => claimsOf(services, namespaces, { status, isHeld, wasHeld });
   const ask: Ask = { ...asked, claims: await claims() };
   if (ask.claims.length === 0) {
     // The switch may have been paced when it began.
@@ -60,7 +65,7 @@ export async function requestPermit(
   const returning = namespaces.flatMap(({ namespace, leaves }) => (leaves === undefined ? [] : namespace));
   let atLimit: true | undefined;
   const onAtLimit = (): void => void (atLimit = true);
-  const subject = JSON.stringify([namespaces, service, ask.values, contained]);
+  const subject = JSON.stringify([namespaces, service, ask.values, contained, wasHeld]);
   const state = await agent.request({ ask, waitMs, gone: call.gone(), returning, subject, claims, onAtLimit });
   return { state, atLimit };
 }
