@@ -191,6 +191,9 @@ export function progress(services: readonly Service[], timers: Timers, seen: Obs
   const standings = services.map((service) => standingOf(service, timers, seen));
   const paused = obstacle(standings, seen);
   if (paused !== null) return paused;
+  // The recovery of an excused instance frees its place before its next report makes it count for the stage's share.
+  const isRecovering = seen.connected.some((one) => timers.excused.has(one.instance) && !isDown(one));
+  if (isRecovering && nowMs - timers.progress.atMs < planMs(head.plan.timeout)) return null;
   const selection = select(standings, head.stage, timers, seen);
   if (head.quota === null ? selection.quota > 0 : selection.instances.length > 0) return selection;
   if (nowMs < timers.countableMs) return null;
