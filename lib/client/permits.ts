@@ -98,6 +98,7 @@ export class Permits {
    * @throws ConfmanError `aborted`
    */
   async acquire(change: Switch, signal?: AbortSignal, onDelay?: OnDelay): Promise<void> {
+    if (this.#isObsolete(change)) this.cancel();
     const holding = this.#holding;
     this.#failed = null;
     const earlier = holding === null ? [] : pacedParts({ ...change, from: holding.origin });
@@ -223,6 +224,15 @@ export class Permits {
       .catch(() => undefined)
       .finally(() => reporting.release());
     if (status === 'stopped') this.#track(reported);
+  }
+
+  /** Whether the permit is for a candidate that was withdrawn before the switch. It must not cover other values, which may be held. */
+  #isObsolete({ from, to, failing }: Switch): boolean {
+    if (this.#holding === null || failing === true) return false;
+    const { origin, target } = this.#holding;
+    const offered = pacedParts({ from, to }).map(({ candidate }) => candidate);
+    const isUnused = from.every((snapshot, at) => snapshot === origin[at]);
+    return isUnused && target.namespaces.some(({ candidate }) => candidate !== undefined && !offered.includes(candidate));
   }
 
   /** Held values that a candidate overrides are pending too, even if the program has run them before. */

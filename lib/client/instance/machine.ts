@@ -28,7 +28,7 @@ import { assert } from '../../kernel/assert.ts';
 import { debounce, settledAtMs } from './debounce.ts';
 import { noEvidence } from './evidence.ts';
 import type { Failure } from '../../contract/instances.ts';
-import { onDelayed, originAfter, retreat } from './origin.ts';
+import { onDelayed, originAfter, retreat, retreatBeforeStart } from './origin.ts';
 import { end, leave, onDraining, onEnded, onStays, onToldToEnd } from './shutdown.ts';
 import type { Step, Supervisor, SupervisorEffect, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
 import {
@@ -197,8 +197,9 @@ function onOverwritten<W extends Wanted>(state: Supervisor<W>, nowMs: number, op
   return state.leaving || state.isLoading ? [state, []] : load(state, state.current, false, nowMs, options);
 }
 
-function onGone<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
-  if (state.phase !== 'stopping') return [state, []];
+function onGone<W extends Wanted>(stopped: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
+  if (stopped.phase !== 'stopping') return [stopped, []];
+  const state = retreatBeforeStart(stopped, options);
   const target = targetOf(state, options);
   return state.leaving ? end(state, state.status) : andThen(claim(state, target), (next) => load(next, target, true, nowMs, options));
 }

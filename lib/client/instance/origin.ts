@@ -17,7 +17,8 @@ export function originAfter<W extends Wanted>(state: Supervisor<W>, next: W, opt
   const serves = !isFailing(state) && (options.checked ? evidence.hasPassed : evidence.uptimeAtMs !== null);
   if (serves || isAccepted || isHeld) return needsSwitch(state, published, options) ? { ran: current, isReturning: false } : null;
   // The candidate interrupts a switch, so the program may never have run `current`.
-  return isFailing(state) && current !== state.lastKnownGood ? origin : lastWorking(state, published);
+  const runsFallback = current === state.lastKnownGood || (state.knownBad !== null && evidence.uptimeAtMs === null);
+  return isFailing(state) && !runsFallback ? origin : lastWorking(state, published);
 }
 
 /** The origin of a program whose candidates change. @param keepsValues whether its values stay the same */
@@ -57,4 +58,12 @@ export function retreat<W extends Wanted>(state: Supervisor<W>): Supervisor<W> {
   if (origin === null || !(isFailing(state) || hasUsedPermit(state))) return state;
   const hasEnded = rolloutsOf(current).some((id) => !rolloutsOf(offered).includes(id));
   return hasEnded && !same(current, offered) ? { ...state, origin: { ...origin, isReturning: true } } : state;
+}
+
+/** The same if the rollback comes while the program is being stopped for the candidate. */
+export function retreatBeforeStart<W extends Wanted>(state: Supervisor<W>, options: SupervisorOptions): Supervisor<W> {
+  const wanted = state.permit?.wanted;
+  if (wanted?.candidate === undefined || !hasUsedPermit(state)) return state;
+  const { origin } = retreat({ ...state, current: wanted, origin: originAfter(state, wanted, options) });
+  return origin?.isReturning === true ? { ...state, origin } : state;
 }

@@ -107,6 +107,18 @@ describe('permits', () => {
     expect(world.take().slice(-3)).toEqual(['reject 9 program', 'stop', `start ${returnsTo}`]);
   });
 
+  test('a rollback while the program is being stopped for its candidate starts no values that it has skipped', () => {
+    const world = healthy({ paced: true });
+    world.change(wanted(2));
+    world.event({ type: 'delayed', isHeld: true });
+    world.change(candidate(wanted(3), wanted(2)));
+    world.event({ type: 'permitted' });
+    world.take();
+    world.change(wanted(2));
+    world.check(null, null);
+    expect(world.take()).toEqual(['ask 1 at once', 'start 1', 'release', 'accept 1', 'ask 2']);
+  });
+
   test('a pass within the minimum uptime of a reload may come from the old process, so the new one still counts as starting', () => {
     const world = healthy({ starts: false, reloads: true });
     world.change(candidate(wanted(1, 'b'), wanted(1)));
