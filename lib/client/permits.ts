@@ -11,7 +11,7 @@ import {
   isAvailability,
 } from '../contract/restarts.ts';
 import { INSTANCE_HEADER, REPORT_MS, SILENT_MS } from '../contract/rollouts.ts';
-import type { Permit, PermitRequest } from '../contract/schemas/restarts.ts';
+import type { NamespaceSwitch, Permit, PermitRequest } from '../contract/schemas/restarts.ts';
 import { linkedSignal } from '../kernel/on-abort.ts';
 import { pauseBefore } from './backoff.ts';
 import { pause } from './environment.ts';
@@ -108,15 +108,7 @@ export class Permits {
       if (this.#released !== null && this.#released.target.values !== digestOf(change)) this.#released = null;
       return;
     }
-    // A restart for one namespace counts against the limits of the others too.
-    for (const { namespace } of change.to) if (!parts.has(namespace)) parts.set(namespace, { namespace });
-    const values = digestOf(change);
-    // A return to what ran before a candidate must not forget the writes that it leaves out.
-    if ([...parts.values()].some(({ keys, candidate }) => (keys ?? candidate) !== undefined))
-      this.#pending = pendingWrites(this.#pending, change);
-    const contained = this.#pending.filter((one) => one.digest !== values && contains(change.to, one)).map(({ digest }) => digest);
-    const namespaces = withUncoveredKeys([...parts.values()], this.#pending, change).slice(0, SWITCH_NAMESPACES_MAX);
-    const target: Target = { values, namespaces, contained, wasHeld: (this.#delay ?? holding?.target)?.wasHeld };
+    const target = this.#targetOf(change, parts);
     if (holding !== null && change.mayServe === true) await this.#recheck({ ...holding.target, namespaces: target.namespaces }, signal);
     if (holding !== null || change.failing === true) return void this.#hold(target, holding?.origin ?? change.from);
     const waiting = linkedSignal(this.#closed.signal, ...(signal === undefined ? [] : [signal]));
@@ -224,6 +216,19 @@ export class Permits {
       .catch(() => undefined)
       .finally(() => reporting.release());
     if (status === 'stopped') this.#track(reported);
+  }
+
+  /** @param parts the namespaces in which the switch may be paced */
+  #targetOf(change: Switch, parts: Map<string, NamespaceSwitch>): Target {
+    // A restart for one namespace counts against the limits of the others too.
+    for (const { namespace } of change.to) if (!parts.has(namespace)) parts.set(namespace, { namespace });
+    const values = digestOf(change);
+    // A return to what ran before a candidate must not forget the writes that it leaves out.
+    if ([...parts.values()].some(({ keys, candidate }) => (keys ?? candidate) !== undefined))
+      this.#pending = pendingWrites(this.#pending, change);
+    const contained = this.#pending.filter((one) => one.digest !== values && contains(change.to, one)).map(({ digest }) => digest);
+    const namespaces = withUncoveredKeys([...parts.values()], this.#pending, change).slice(0, SWITCH_NAMESPACES_MAX);
+    return { values, namespaces, contained, wasHeld: (this.#delay ?? this.#holding?.target)?.wasHeld === true };
   }
 
   /** Whether the permit is for a candidate that was withdrawn before the switch. It must not cover other values, which may be held. */
