@@ -17,8 +17,8 @@ export interface KnownHold {
   usedMs: number;
   /** When a candidate, or the return from one, last kept an instance from asking for its values. A new coordinator has to assume that. */
   coveredMs: number | null;
-  /** `recovered`: its values have worked after all. `replaced`: other values have. */
-  outcome: 'recovered' | 'replaced' | null;
+  /** `recovered`: its values have worked after all. `replaced`: other values have. `outdated`: a write has changed them. */
+  outcome: 'recovered' | 'replaced' | 'outdated' | null;
 }
 
 const keyOf = (namespace: string, { service, values }: Pick<Hold, 'service' | 'values'>): string => `${namespace}\n${values}\n${service}`;

@@ -192,8 +192,13 @@ export class PermitJob {
     if (outcome === 'replaced' && unusedMs >= CHECK_MS) return 'newer values have worked';
     if (unusedMs < UNUSED_MS) return null;
     if (hold.kind === 'rollback') return 'no instance waits to return';
+    if (outcome === 'outdated') return 'one of its namespaces has a newer write';
     const changedMs = await this.#changedMs(hold.namespace);
-    return changedMs === undefined || changedMs === stored?.changedMs ? null : 'the namespace has a newer write';
+    if (changedMs === undefined || changedMs === stored?.changedMs) return null;
+    // A switch in several namespaces has a hold in each, and the write has replaced the values of all.
+    for (const other of this.#term?.coordinator.holds ?? [])
+      if (other.hold.values === hold.values && other.hold.service === hold.service) other.outcome ??= 'outdated';
+    return 'the namespace has a newer write';
   }
 }
 
