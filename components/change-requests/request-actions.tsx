@@ -132,7 +132,7 @@ export function RequestActions({ resolution, ...props }: RequestProps & { readon
         </fieldset>
       </Notice>
       <StepError error={error ?? rolloutError} />
-      {rollout?.state === 'rolled-back' && rollout.immediate !== true ? <PacedRollback {...props} rollout={rollout} /> : null}
+      {rollout?.state === 'rolled-back' ? <PacedRollback {...props} rollout={rollout} /> : null}
       {asking === null ? null : (
         <ActionDialog {...props} action={asking} preview={preview} guarded={guarded} onClose={() => setAsking(null)} />
       )}

@@ -56,7 +56,10 @@ export function RolloutStatus({ rollout: { status, bakeRemainingMs } }: { readon
 }
 
 /** Shown while instances wait for their turn to leave the candidate. */
-export function PacedRollback({ rollout: { id, namespace }, ...props }: RequestProps & { readonly rollout: Rollout }): ReactElement | null {
+export function PacedRollback({
+  rollout: { id, namespace, immediate },
+  ...props
+}: RequestProps & { readonly rollout: Rollout }): ReactElement | null {
   // Instances ask for their permits a moment after the rollback, and the button is urgent.
   const { data } = useQuery({ ...restartsQuery(useConsole().reader, namespace), refetchInterval: BUSY_MS });
   const returning = data?.data.returning ?? 0;
@@ -72,8 +75,14 @@ export function PacedRollback({ rollout: { id, namespace }, ...props }: RequestP
   );
   return (
     <>
-      <Notice look="wait" title={`Still on the candidate: ${countOf(returning, 'instance')}`} actions={mayForce ? button : undefined}>
-        Healthy instances return in batches. Restarting all at once can interrupt the service.
+      <Notice
+        look="wait"
+        title={`Still on the candidate: ${countOf(returning, 'instance')}`}
+        actions={mayForce && immediate !== true ? button : undefined}
+      >
+        {data?.data.holds.some(({ kind }) => kind === 'write') === true
+          ? 'A direct write has failed. Instances that would return to it keep the candidate until you write a fix or release the hold.'
+          : 'Healthy instances return in batches. Restarting all at once can interrupt the service.'}
       </Notice>
       <StepError error={error} />
     </>
