@@ -46,7 +46,7 @@ interface GridProps {
   readonly drafts: PolicyDrafts;
 }
 
-/** The path's own rules, then those in force in each environment. Approval and rollouts are switched here. */
+/** The rules in force for the path and each environment. Approval and rollouts are switched here. */
 export function RulesGrid({ environments, ...props }: GridProps): ReactElement {
   const { path, drafts } = props;
   const namespaces = [path, ...environments];
@@ -93,10 +93,10 @@ type CellProps = Omit<GridProps, 'environments'> & { readonly namespace: string;
 
 function RuleCell(props: CellProps): ReactElement {
   const { path, namespace, column, drafts } = props;
-  const rulesBy = (policyOf: PolicyOf): readonly InForce<string>[] =>
-    RULES[column](namespace, (one) => (namespace === path && one !== path ? undefined : policyOf(one)));
-  const rules = rulesBy(drafts.policyOf);
-  const isUnsaved = JSON.stringify(rules) !== JSON.stringify(rulesBy(drafts.storedOf));
+  const rules = RULES[column](namespace, drafts.policyOf);
+  const isUnsaved = JSON.stringify(rules) !== JSON.stringify(RULES[column](namespace, drafts.storedOf));
+  const exempt =
+    namespace === path && column === 'Approval' ? rules.flatMap(({ from }) => drafts.policyOf(from)?.review?.except ?? []) : [];
   return (
     <Td className="py-1.5">
       <div className="flex items-start gap-2 text-xs leading-6">
@@ -118,6 +118,7 @@ function RuleCell(props: CellProps): ReactElement {
               )}
             </p>
           ))}
+          {exempt.length === 0 ? null : <p>except {joinTruncated(exempt, KEYS_SHOWN_MAX)}</p>}
           {isUnsaved ? <Badge tone="accent">Not saved</Badge> : null}
         </div>
       </div>
@@ -140,12 +141,12 @@ function toggleOf({ path, namespace, column, drafts: { policyOf, set, isLoaded, 
   const own = (label: string, name: 'review' | 'rollout'): ReactElement =>
     box(label, textOf(path, name) === ON ? [path] : [], [path], (on) => set(path, name, on ? ON : ''));
   if (column === 'Rollout') {
-    if (namespace === path) return own('Rollout required', 'rollout');
+    if (namespace === path && isLoaded) return own('Rollout required', 'rollout');
     const { requiredBy } = rolloutInForce(namespace, policyOf);
     return box('Rollout required', requiredBy === null ? [] : [requiredBy], [namespace], (on) => set(namespace, 'rollout', on ? ON : ''));
   }
   if (column !== 'Approval') return null;
-  if (namespace === path) return own('Approval', 'review');
+  if (namespace === path && isLoaded) return own('Approval', 'review');
   const sources = reviewInForce(namespace, policyOf).review.map(({ from }) => from);
   const exempt = policyOf(path)?.review?.except ?? [];
   return box('Approval', sources, [namespace, path], (on) => {

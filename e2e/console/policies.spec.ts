@@ -53,6 +53,7 @@ test('Settings shows inherited rules with their source, and exempts one environm
 
   await expect(settings.field('Approval in prod')).toBeChecked();
   await settings.field('Approval in prod').press('Space');
+  await expect(page.getByRole('row', { name: 'All environments' })).toContainText(/except .*prod/);
   await settings.confirm(`changes in ${namespace}/prod no longer need review`);
   await page.goto(paths.settings(`${namespace}/prod`));
   await expect(inherited).toContainText('pool: {"maximum":10}');
