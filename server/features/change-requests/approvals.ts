@@ -165,7 +165,9 @@ export class Approvals {
     const [{ namespace }, reviews] = [head, this.reviewsOf(head)];
     const counted = new Set<string>();
     const missing = reviews.filter(({ verdict }) => verdict === 'request-changes').map(({ name }) => `${name} has requested changes`);
-    const needs = new Set(missing.map((clause) => `${clause}.`));
+    const objections = missing.map((clause) => `${clause}.`);
+    // Of several rules with the same approvers, the strictest says all.
+    const needs = new Map<string, { readonly lacking: number; readonly text: string }>();
     const requirements = review.map(({ from, value: rule }) => {
       const given = reviews.filter(({ id, verdict }) => verdict === 'approve' && isApprover(this.user(id), rule.approvers, namespace));
       for (const { id } of given) counted.add(id);
@@ -177,10 +179,11 @@ export class Approvals {
         const why = isRaised ? ' (one extra, because an API key or workload wrote the request)' : '';
         missing.push(`${policyName(from)} requires ${lacking} more ${lacking === 1 ? 'approval' : 'approvals'} from ${who}${why}`);
         const count = countOf(lacking, given.length === 0 ? 'approval' : 'more approval');
-        needs.add(`Needs ${count}${rule.approvers === undefined ? '' : ` from ${who}`}${why}.`);
+        const text = `Needs ${count}${rule.approvers === undefined ? '' : ` from ${who}`}${why}.`;
+        if (lacking > (needs.get(who)?.lacking ?? 0)) needs.set(who, { lacking, text });
       }
       return { path: from, required, given: given.length, approvers: rule.approvers ?? null };
     });
-    return { requirements, counted: [...counted], missing, needs: [...needs] };
+    return { requirements, counted: [...counted], missing, needs: [...objections, ...Array.from(needs.values(), ({ text }) => text)] };
   }
 }
