@@ -86,9 +86,14 @@ async function largeTable(page: Page, url: string): Promise<readonly Finding[]> 
   await page.goto(`${url}${paths.namespace(NAMESPACE)}`);
   // A filter makes the page load all keys. The table is scrolled while they arrive, and again when it is complete.
   await page.getByRole('searchbox', { name: 'Filter keys' }).fill('setting');
-  await page.getByText(/loaded so far/).waitFor();
+  const complete = page.locator(`table[aria-rowcount="${ENTRIES + 1}"]`);
+  await page
+    .getByText(/loaded so far/)
+    .or(complete)
+    .first()
+    .waitFor();
   const whileLoading = await longestTask(page);
-  await page.locator(`table[aria-rowcount="${ENTRIES + 1}"]`).waitFor({ timeout: 120_000 });
+  await complete.waitFor({ timeout: 120_000 });
   const scrolled = Math.max(whileLoading, await longestTask(page));
   const filtered = await page.evaluate(async () => {
     const field = document.querySelector<HTMLInputElement>('main input[type=search]');

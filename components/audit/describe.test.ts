@@ -68,7 +68,7 @@ test('says what an event is about', () => {
 
 test('names actions, unknown ones too, and colours only what gives or takes', () => {
   expect([actionText('config.restored'), actionText('shard.moved')]).toEqual(['Key restored', 'shard.moved']);
-  expect(['config.deleted', 'key.created', 'config.updated'].map(actionTone)).toEqual(['bad', 'ok', 'neutral']);
+  expect(['config.deleted', 'key.created', 'config.updated'].map(actionTone)).toEqual(['warn', 'ok', 'neutral']);
 });
 
 test('names what may be meant by a part of a name', () => {

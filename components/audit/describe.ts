@@ -96,9 +96,9 @@ export function eventText({ action, message }: Pick<AuditEvent, 'action' | 'mess
   return action === 'policy.weakened' && message.startsWith(SHARING_HEADLINE) ? 'Values shared' : actionText(action);
 }
 
-/** Returns the colour of an action: red for removing, green for adding, neutral for all others. */
+/** Returns the colour of an action: amber for removing, green for adding, neutral for all others. */
 export function actionTone(action: string): Tone {
-  if (/\.(?:deleted|revoked|removed|purged)$/.test(action)) return 'bad';
+  if (/\.(?:deleted|revoked|removed|purged)$/.test(action)) return 'warn';
   if (/\.(?:created|restored|added|formed)$/.test(action)) return 'ok';
   return 'neutral';
 }

@@ -100,7 +100,7 @@ function waysForward({ request, preview, rollout }: Situation): readonly Request
 interface Actions {
   /** The primary action; undefined if the user waits for somebody else, or has to edit. */
   readonly next: RequestAction | undefined;
-  /** At most two. */
+  /** At most two, and three during a rollout that waits for the user. */
   readonly buttons: readonly RequestAction[];
   readonly menu: readonly RequestAction[];
 }
@@ -130,7 +130,8 @@ export function actionsOf(situation: Situation): Actions {
   const isOffered = (action: RequestAction | undefined): action is RequestAction => action !== undefined && offered[action] === true;
   const next = waysForward(situation).find(isOffered);
   const common = COMMON.filter((action) => action !== 'requestChanges' || (!approved && approve));
-  const wanted = isActive(request.rollout?.state) ? ([next ?? 'pause', 'rollback'] as const) : [next, ...common];
-  const buttons = [...new Set<RequestAction | undefined>(wanted)].filter(isOffered).slice(0, 2);
+  const isRolling = isActive(request.rollout?.state);
+  const wanted = isRolling ? ([next, 'pause', 'rollback'] as const) : [next, ...common];
+  const buttons = [...new Set<RequestAction | undefined>(wanted)].filter(isOffered).slice(0, isRolling ? 3 : 2);
   return { next, buttons, menu: (Object.keys(ACTION_LABELS) as RequestAction[]).filter((one) => isOffered(one) && !buttons.includes(one)) };
 }

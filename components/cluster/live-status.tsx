@@ -86,7 +86,7 @@ export function NodeVersion(): ReactElement {
   const version =
     status?.groups.length === 1 ? `version ${node?.term ?? '?'}:${node?.appliedIndex ?? '?'}` : `${status?.groups.length} groups`;
   return (
-    <footer className="tnum flex h-8 shrink-0 items-center border-t bg-surface px-4 text-2xs text-ink-faint [body:has([data-version],[data-waiting])_&]:hidden">
+    <footer className="tnum flex h-8 shrink-0 items-center border-t bg-surface px-4 text-2xs text-ink-faint [body:has([data-version])_&]:hidden">
       {stale && `${stale.node} ${stale.cause} · `}
       {node === null ? 'Version unknown' : `${node.id} has ${version}`} · {commitLagText(node?.lag ?? null)}
     </footer>

@@ -55,5 +55,5 @@ test('shows keys in force first, in order of name', () => {
 });
 
 test('reads namespaces line by line', () => {
-  expect(scopeOf(' teams/a \n\nteams/b, teams/a,')).toEqual(['teams/a', 'teams/b']);
+  expect(scopeOf(' teams/a \n\nteams/b c, teams/a,')).toEqual(['teams/a', 'teams/b', 'c']);
 });

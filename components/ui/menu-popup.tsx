@@ -85,7 +85,6 @@ function Choice({ choice: { label, value, choices, onChoose } }: { readonly choi
             </span>
             <span className="flex min-w-0 flex-col">
               <span>{choice.label}</span>
-              {choice.hint === undefined ? null : <span className="text-xs text-ink-faint">{choice.hint}</span>}
             </span>
           </Base.RadioItem>
         ))}

@@ -10,7 +10,7 @@ export interface MenuChoice {
   readonly kind: 'choice';
   readonly label: string;
   readonly value: string;
-  readonly choices: readonly { readonly value: string; readonly label: string; readonly hint?: string | undefined }[];
+  readonly choices: readonly { readonly value: string; readonly label: string }[];
   readonly onChoose: (value: string) => void;
 }
 
@@ -28,7 +28,7 @@ export type MenuPart =
 export function choiceOf<T extends string>(choice: {
   readonly label: string;
   readonly value: T;
-  readonly choices: readonly { readonly value: T; readonly label: string; readonly hint?: string | undefined }[];
+  readonly choices: readonly { readonly value: T; readonly label: string }[];
   readonly onChoose: (value: T) => void;
 }): MenuChoice {
   return { kind: 'choice', ...choice, onChoose: (value) => choice.onChoose(value as T) };

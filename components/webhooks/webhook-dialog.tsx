@@ -8,6 +8,7 @@ import { Field, fieldText, NativeSelect, TextInput } from '../ui/field.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
 import { FORMAT_LABELS, TOPIC_LABELS } from './strings.ts';
+import { scopeOf } from '../identity/key-state.ts';
 import { ScopeField } from '../identity/scope-field.tsx';
 import type { FormError } from '../ui/form-dialog.tsx';
 
@@ -25,7 +26,7 @@ export function WebhookDialog({ hook, pending, error, onSubmit, onClose }: Webho
   const [batch, setBatch] = useState(hook?.batch ?? false);
   const submit = (form: FormData): void => {
     const url = fieldText(form, 'url');
-    const namespaces = fieldText(form, 'scope').match(/[^\s,]+/g) ?? [];
+    const namespaces = [...scopeOf(fieldText(form, 'scope'))];
     const format = fieldText(form, 'format') as Webhook['format'];
     // Only a change is sent, because a node of the previous release refuses the field.
     const batching = batch === (hook?.batch ?? false) ? {} : { batch };

@@ -3,6 +3,7 @@ import { createClient } from '../../lib/client/create-client.ts';
 import { WebhookReceiver } from '../../server/features/webhooks/testing/webhook-receiver.ts';
 import { expect, test } from '../support/fixtures.ts';
 import { expectUsableEverywhere } from '../support/appearance.ts';
+import { expectDialogFits } from '../support/dialog-fit.ts';
 import { uniqueName } from '../support/names.ts';
 import { Shell } from '../pages/shell.ts';
 
@@ -29,6 +30,7 @@ test(
     await dialog.getByRole('textbox', { name: 'Namespaces' }).fill(name);
     await dialog.getByRole('button', { name: 'Save' }).click();
     await expect(dialog).toContainText('expected a URL such as');
+    await expectDialogFits(page);
     await dialog.getByRole('textbox', { name: 'URL' }).fill(receiver.url);
     await dialog.getByRole('button', { name: 'Save' }).click();
     const secret = await dialog.getByRole('textbox', { name: 'Secret' }).inputValue();

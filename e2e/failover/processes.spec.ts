@@ -46,7 +46,7 @@ test('tells the fate of a save truly when the leader dies in the middle of it, a
     await entry.reviewAndSave('Through the death of the leader');
     await entry.settle(async () => {
       await expect(entry.review.getByRole('alert')).toContainText(
-        /Not saved: the cluster has no leader right now|may or may not have been saved/,
+        /Not saved: the cluster has no leader right now|Check whether it was saved/,
       );
       await expect(entry.diff).toContainText('new');
     });
@@ -83,7 +83,7 @@ test('loses nothing that is typed when the node of its page is killed, and goes 
     await page.keyboard.insertText(' and while it was gone');
     await entry.reviewAndSave();
     // No answer at all: whether it was heard cannot be known here, and that is what is said.
-    await expect(entry.review.getByRole('alert')).toContainText('may or may not have been saved', LONG);
+    await expect(entry.review.getByRole('alert')).toContainText('Check whether it was saved', LONG);
     await expect(entry.diff).toContainText('typed before and while it was gone');
   } finally {
     await backAgain(processes, leader);

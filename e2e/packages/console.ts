@@ -37,7 +37,7 @@ export function consolePages(
     '/access': [paths.access, 'admin'],
     '/access/rules': [paths.accessRules, '<title>Access rules'],
     '/access/people': [paths.people, '<title>Users'],
-    '/access/mine': [paths.ownKeys, 'keys'],
+    '/access/mine': [paths.ownKeys, 'Personal access tokens'],
     '/reference': [paths.reference, '/api/v1'],
   };
 }

@@ -18,6 +18,7 @@ export const MODAL = '[role=dialog]:has(> header)';
 export async function expectDialogFits(page: Page): Promise<void> {
   const dialog = page.locator(MODAL).last();
   await expect(dialog).toBeVisible();
+  await expect(dialog.locator('.skeleton')).toHaveCount(0);
   const original = page.viewportSize();
   const diff = dialog.locator(DIFF).first();
   const hasDiff = (await diff.count()) > 0;

@@ -93,7 +93,7 @@ export function NewKey({
           )}
         </Field>
       </div>
-      {targets.length === 1 ? (
+      {targets.length === 1 && valueIn(first) + description === '' ? (
         <Link href={paths.newEntry(first, key || undefined)} className="self-start text-xs text-ink-soft underline">
           Write a long value in the full editor
         </Link>

@@ -73,7 +73,7 @@ export function ConnectDialog({
       void showAcknowledged(queries, keys.apiKeys());
       if (data.secret === null)
         throw new Error(
-          `The API key ${data.name} was created, but its secret was lost with an earlier response. Revoke it under Access, and create another one.`,
+          `The API key ${data.name} was created, but its secret was lost with an earlier response. Revoke it under API keys, and create another one.`,
         );
       setKey(data.secret);
       return data.secret;
@@ -242,5 +242,5 @@ function CodeBlock({ name, code }: { readonly name: string; readonly code: strin
 function newKeyHint(reveals: boolean | null): string {
   return `This key is shown only once. It can read this environment${
     reveals === null ? '' : `, ${reveals ? 'including' : 'except'} its restricted values`
-  }, and can be revoked under Access.`;
+  }, and can be revoked under API keys.`;
 }

@@ -30,7 +30,7 @@ const PAGE = 100;
 const LINE_CHARS = 60;
 /** Most edits whose line-by-line diffs start expanded. */
 const FEW = 3;
-const TONES = { added: 'ok', changed: 'neutral', deleted: 'bad', same: 'neutral' } as const;
+const TONES = { added: 'ok', changed: 'neutral', deleted: 'warn', same: 'neutral' } as const;
 
 export interface EditListProps extends EditBatch {
   readonly edits: readonly ShownEdit[];

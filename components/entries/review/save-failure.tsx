@@ -20,8 +20,8 @@ export function SaveFailure({ outcome, type, role, onRetry }: SaveFailureProps):
   const { title, body } =
     outcome.kind === 'unknown'
       ? {
-          title: 'This may or may not have been saved',
-          body: 'It was not confirmed. Check again: the same request is never carried out twice.',
+          title: 'No response in time. Check whether it was saved',
+          body: 'Check again retries the save. Your change is never saved twice.',
         }
       : refusal(outcome, type, role);
   return (

@@ -32,7 +32,7 @@ export function NoEntries({ filter, writes, onImport, onClear }: NoEntriesProps)
   }
   return (
     <EmptyState title="No keys yet" lead={writes ? 'Choose New key, or import a file.' : ''}>
-      {writes ? <Button onClick={onImport}>Import</Button> : null}{' '}
+      {writes ? <Button onClick={onImport}>Import</Button> : null}
     </EmptyState>
   );
 }
