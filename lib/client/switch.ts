@@ -150,7 +150,14 @@ export function withUncoveredKeys(
   { from, to }: Switch,
 ): readonly NamespaceSwitch[] {
   const uncovered = pending.filter((one) => contains(to, one) && !contains(from, one)).flatMap(({ changes }) => changes);
-  const keys = [...new Set(uncovered.map(({ key }) => key))];
-  const isReturn = ({ leaves, keys: written }: NamespaceSwitch): boolean => leaves !== undefined && written === undefined;
-  return parts.map((part) => (keys.length > 0 && isReturn(part) ? { ...part, keys: keys.length > SWITCH_KEYS_MAX ? [] : keys } : part));
+  if (uncovered.length === 0 || parts.every(({ leaves }) => leaves === undefined)) return parts;
+  const all = [...new Set(uncovered.map(({ key }) => key))];
+  const keys = all.length > SWITCH_KEYS_MAX ? [] : all;
+  // The hold of an inherited write may be in its source alone.
+  const sources = new Set(to.flatMap(({ entries }) => all.flatMap((key) => entries.get(key)?.namespace ?? [])));
+  for (const { namespace } of parts) sources.delete(namespace);
+  return [
+    ...parts.map((part) => (part.leaves === undefined ? part : { keys, ...part })),
+    ...[...sources].map((namespace) => ({ namespace, keys })),
+  ];
 }

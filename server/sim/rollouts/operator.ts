@@ -22,11 +22,12 @@ export class Operator {
   }
 
   async prepare(scenario: Scenario): Promise<void> {
-    const { plan, inherits, paceWrites } = scenario;
+    const { plan, inherits } = scenario;
     const namespaces = namespacesOf(scenario);
     for (const namespace of namespaces) {
       for (const key of KEYS[namespace] ?? []) await this.client.config.put(namespace, key, { value: FIRST_VALUE });
       const links = namespace === SOURCE ? { sharedWith: ['shop', 'jobs'] } : inherits ? { inherits: [SOURCE] } : {};
+      const paceWrites = scenario.paceWrites && namespace !== scenario.unpaced;
       await this.client.policies.put(namespace, { rollout: { ...plan, stages: [...plan.stages], paceWrites }, ...links });
     }
   }

@@ -77,6 +77,8 @@ export interface Scenario {
   readonly inherits: boolean;
   /** Always set where steps write directly. */
   readonly paceWrites: boolean;
+  /** A namespace whose own policy paces no writes. */
+  readonly unpaced?: string;
   readonly services: readonly Service[];
   /** In the order of their times. */
   readonly steps: readonly { readonly id: string; readonly atMs: number; readonly action: Action }[];

@@ -47,6 +47,17 @@ describe.each(['run', 'agent', 'subscribe'] as const)('under %s', (driver) => {
     },
   );
 
+  test.each([false, true])('the rollback of an override uncovers no write that only its source holds; immediate: %s', async (immediate) => {
+    const steps = {
+      0: { type: 'write', namespace: 'shared', key: 'broker', value: 'v1', harm: ERRORS },
+      40_000: { type: 'rollout', namespace: 'shop', key: 'broker', value: 'v2', harm: null },
+      90_000: { type: 'rollback', namespace: 'shop', immediate },
+      130_000: { type: 'write', namespace: 'shared', key: 'broker', value: 'v3', harm: null },
+    } as const;
+    const startsOf = await play({ ...oneStage(scenarioOf(steps, { driver, fallback: true })), inherits: true, unpaced: 'shop' });
+    expect(pods.filter((pod) => startsOf(pod).includes('broker=v1 mode=v0 pool=v0'))).toHaveLength(1);
+  });
+
   test('a rejection does not undo what another rollout has published meanwhile', async () => {
     const steps = {
       0: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v1', harm: null },
@@ -110,6 +121,19 @@ test.each(['run', 'agent', 'subscribe'] as const)(
     expect([alarm, seen]).toEqual([null, expect.arrayContaining(['hold of a write', 'rolled-back rejected'])]);
   },
 );
+
+test('an immediate rollback gets past the hold of a rollback, also to a write that an instance has skipped', async () => {
+  const steps = {
+    0: { type: 'write', namespace: 'shop', key: 'mode', value: 'v1', harm: null },
+    500: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v2', harm: null },
+    79_900: { type: 'illness', service: 'web', pod: 'switching', afterMs: 100, forMs: Infinity },
+    80_000: { type: 'rollback', namespace: 'shop', immediate: false },
+    150_000: { type: 'rollback', namespace: 'shop', immediate: true },
+  } as const;
+  const scenario = scenarioOf(steps, { fallback: true, startMs: 7000, size: 6 });
+  const { alarm, seen } = await simulate({ ...scenario, plan: { ...scenario.plan, stages: [100], bake: '300s' } });
+  expect({ alarm, seen }).toEqual({ alarm: null, seen: expect.arrayContaining(['hold of a rollback']) as unknown });
+});
 
 test('a new leader does not blame a candidate for the death of an instance that was failing before', async () => {
   const target = { service: 'web', pod: 0, afterMs: 0 };

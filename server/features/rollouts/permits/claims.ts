@@ -6,6 +6,7 @@ import { type Plan, planMs } from '../../../../lib/contract/rollouts.ts';
 import type { NamespaceSwitch } from '../../../../lib/contract/schemas/restarts.ts';
 import type { Services } from '../../../services/context.ts';
 import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
+import type { Hold } from '../../../state/types.ts';
 import type { Selections } from '../selections.ts';
 import type { Ask, Claim } from './messages.ts';
 
@@ -13,8 +14,8 @@ type Sources = Pick<Services, 'engine' | 'rules'> & { readonly selections: Selec
 
 interface Claimant {
   readonly status: Ask['status'];
-  /** Whether it asks for a held write, which not even an immediate rollback gives it. */
-  readonly isHeld: () => boolean;
+  /** Whether a hold of that kind stops its request. An immediate rollback overrides that of a rollback, but not that of a write. */
+  readonly isHeld: (kind: Hold['kind']) => boolean;
   /** See `WAS_HELD_HEADER`. */
   readonly wasHeld: boolean;
 }
@@ -39,14 +40,14 @@ async function claimOf(
   { status, isHeld, wasHeld }: Claimant,
 ): Promise<readonly Claim[]> {
   const ofRollout = async (id: string, kind: Claim['kind']): Promise<readonly Claim[]> => {
-    const plan = await planOf(sources, namespace, id, () => kind === 'rollback' && !isHeld());
+    const plan = await planOf(sources, namespace, id, () => kind === 'rollback' && !isHeld('write'));
     return plan?.maxUnavailable === undefined ? [] : [{ namespace, kind, max: plan.maxUnavailable, timeoutMs: planMs(plan.timeout) }];
   };
   if (candidate !== undefined) return ofRollout(candidate, 'candidate');
   const rollback = leaves === undefined ? null : await ofRollout(leaves, 'rollback');
   const max = keys === undefined ? null : writeLimit(sources, namespace, keys);
   // An immediate rollback does not wait for a write that comes with it, unless that is the fix or the release of a hold.
-  if (max === null || (rollback?.length === 0 && !wasHeld)) return rollback ?? [];
+  if (max === null || (rollback?.length === 0 && (!wasHeld || isHeld('rollback')))) return rollback ?? [];
   const timeoutMs = planMs(sources.rules.rollout(namespace, keys).plan.timeout);
   return [{ namespace, kind: 'write', max, timeoutMs, keys: status === 'switching' || status === 'failed' ? keys : undefined }];
 }

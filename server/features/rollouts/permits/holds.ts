@@ -64,6 +64,8 @@ export class Holds {
 
   /** Notes that an instance is healthy with its new values. */
   healthy({ instance, service, values, claims }: Ask): void {
+    // A consumer's candidate may only override the held values of its source.
+    const hasCandidate = claims.some(({ kind }) => kind === 'candidate');
     for (const known of this.#known.values()) {
       const { hold } = known;
       const claim = hold.service === service ? claims.find(({ namespace }) => namespace === hold.namespace) : undefined;
@@ -71,7 +73,7 @@ export class Holds {
       // Only the switch that has failed can take that back. A return from a candidate starts anew, and passes until the failure shows again.
       const recovers = hold.kind === 'rollback' || (hold.instance === instance && claim.kind === 'write');
       if (hold.values === values && recovers) known.outcome = 'recovered';
-      else if (hold.values !== values && claim.kind === 'write') known.outcome ??= 'replaced';
+      else if (hold.values !== values && claim.kind === 'write' && !hasCandidate) known.outcome ??= 'replaced';
     }
   }
 }

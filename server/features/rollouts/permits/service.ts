@@ -49,7 +49,8 @@ export async function requestPermit(
   if (status === 'stopped' && request.failure === undefined)
     for (const { namespace } of namespaces) services.instances.stopped([namespace, ...services.rules.sources(namespace)], instance);
   const asked = { ...request, instance, name, callerId, service, contains: digestsOf(contained) };
-  const isHeld = (): boolean => isAsking(status) && services.restarts.holdsOn(asked, namespaces).some(({ kind }) => kind === 'write');
+  const isHeld = (kind: HoldRow['kind']): boolean =>
+    isAsking(status) && services.restarts.holdsOn(asked, namespaces).some((hold) => hold.kind === kind);
   const claims = async (): Promise<Ask['claims']> => claimsOf(services, namespaces, { status, isHeld, wasHeld });
   const ask: Ask = { ...asked, claims: await claims() };
   if (ask.claims.length === 0) {
