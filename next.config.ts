@@ -11,6 +11,14 @@ const nextConfig: NextConfig = {
   serverExternalPackages: ['better-sqlite3', 'fastify', 'pino', 'prom-client', 'undici', '@node-rs/crc32'],
   // `npm test` checks the types of the whole tree; starting a node must not wait for that, nor fail for a test's sake.
   typescript: { ignoreBuildErrors: true },
+  turbopack: {
+    rules: {
+      '*.js': {
+        condition: { all: ['browser', 'production', { path: /node_modules\/next\/dist\/(client|shared|lib)\// }] },
+        loaders: ['./scripts/next-esm-loader.mjs'],
+      },
+    },
+  },
   experimental: {
     // To write the build's cache takes as long as half of a build, and most checkouts are built once. Whoever builds again gets one.
     turbopackFileSystemCacheForBuild: existsSync('.next/BUILD_ID'),
@@ -18,6 +26,8 @@ const nextConfig: NextConfig = {
     useTypeScriptCli: true,
     // Small chunks compress badly, and the first load of a page has a budget: what belongs together comes as one.
     turbopackChunking: { minChunkSize: 200_000 },
+    // Unlike the default, this also shortens the names in modules that are imported as a whole.
+    turbopackMangleExportNames: true,
   },
 };
 
