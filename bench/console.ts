@@ -56,8 +56,8 @@ async function firstLoad(page: Page, url: string): Promise<Finding> {
   return {
     what: 'first-load JavaScript of an entry list, gzip',
     value: `${kilobytes.toFixed(1)} kB`,
-    budget: '220 kB',
-    holds: kilobytes <= 220,
+    budget: '200 kB',
+    holds: kilobytes <= 200,
   };
 }
 

@@ -1,6 +1,7 @@
 import { cache } from 'react';
 import type { ClusterStatus } from '@/lib/contract/cluster.ts';
 import { serverReader } from './reader.ts';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 /** Time limit for the status. If it takes longer because nodes do not answer, the event stream brings it later. */
 const STATUS_MS = 150;
@@ -10,7 +11,7 @@ export const firstStatus = cache(async (): Promise<ClusterStatus | null> => {
   const { client } = await serverReader();
   const ending = AbortSignal.timeout(STATUS_MS);
   try {
-    return (await client.cluster.status({ session: false, signal: ending })).data;
+    return (await fullClient(client).cluster.status({ session: false, signal: ending })).data;
   } catch {
     // The event stream brings the status later, or reports that it is unavailable.
     return null;

@@ -1,9 +1,8 @@
 'use client';
 
 import { SlidersHorizontal, X } from 'lucide-react';
-import type { ComponentProps, ReactElement, RefObject } from 'react';
-import { useState } from 'react';
-import { AUDIT_ACTIONS } from '../../lib/contract/model.ts';
+import { type ComponentProps, type ReactElement, type RefObject, useState } from 'react';
+import { AUDIT_ACTIONS } from '../../lib/contract/audit-actions.ts';
 import { namespaceFault } from '../../lib/contract/names.ts';
 import type { AuditFilter } from './filter.ts';
 import { Button } from '../ui/button.tsx';

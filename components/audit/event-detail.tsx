@@ -5,7 +5,7 @@ import { Link } from '../ui/link.tsx';
 import type { ReactElement, ReactNode } from 'react';
 import type { AuditEvent } from '../../lib/contract/model.ts';
 import { MaskedDiff } from '../policies/masked-diff.tsx';
-import { Secret } from '../policies/secret-masking.tsx';
+import { Secret } from '../policies/secret.tsx';
 import { DiffView } from '../ui/editor/diff-view.tsx';
 import { paths } from '../shell/paths.ts';
 import { Moment } from '../ui/time.tsx';
@@ -15,8 +15,7 @@ import { actorText } from './describe.ts';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
 import { PurgedNotice } from '../restricted/purged.tsx';
 import type { AuditFilter } from './filter.ts';
-import { useEventChange } from './use-event-change.ts';
-import type { Change } from './use-event-change.ts';
+import { type Change, useEventChange } from './use-event-change.ts';
 
 export interface EventDetailProps {
   readonly event: AuditEvent;

@@ -1,7 +1,7 @@
 import { mentions } from '../../lib/contract/audit-text.ts';
 import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
-import { AUDIT_ACTIONS } from '../../lib/contract/model.ts';
-import { isWithin } from '../../lib/contract/names.ts';
+import { AUDIT_ACTIONS } from '../../lib/contract/audit-actions.ts';
+import { isWithin } from '../../lib/contract/hierarchy.ts';
 
 /** Filter of audit events. Fields that are left out do not restrict it. */
 export interface AuditFilter {

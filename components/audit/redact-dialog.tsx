@@ -1,8 +1,7 @@
 'use client';
 
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { formatNumber, pluralize } from '../ui/format.ts';
@@ -13,6 +12,7 @@ import { Notice } from '../ui/notice.tsx';
 import { toast } from '../ui/toast.ts';
 import { REDACTED_LENGTH } from '../../lib/contract/redaction.ts';
 import { writeFailure } from '../shell/writes/write-failure.ts';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 const KIND_LABELS = {
   history: 'History',
@@ -24,7 +24,7 @@ const KIND_LABELS = {
 
 /** Finds a text in all messages, shows where it is, and erases it on a second click. */
 export function RedactDialog({ onClose }: { readonly onClose: () => void }): ReactElement {
-  const { cluster } = useConsole().reader.client;
+  const { cluster } = fullClient(useConsole().reader.client);
   const queries = useQueryClient();
   const [text, setText] = useState('');
   const [message, setMessage] = useState('');

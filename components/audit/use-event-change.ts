@@ -5,6 +5,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 import type { AuditEvent, Revision } from '../../lib/contract/model.ts';
 import { revisionQuery } from './queries.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 /** Values before and after a change, or the reason why they cannot be shown. */
 export type Change =
@@ -35,7 +36,7 @@ function useDocumentChange({ id, action, namespace, message, newRevision, versio
     queryFn: async ({ signal }) => {
       const options = { signal, limit: 2, cursor: String(revision + 1), minVersion: version };
       const contents = isRule
-        ? (await client.accessRules.history(message.split(':')[0] ?? '', options)).data.items.map(({ rule }) => rule)
+        ? (await fullClient(client).accessRules.history(message.split(':')[0] ?? '', options)).data.items.map(({ rule }) => rule)
         : (await client.policies.history(namespace ?? '', options)).data.items.map(({ policy }) => policy);
       return contents.map((content) => (content === null ? '' : JSON.stringify(content, null, 2)));
     },

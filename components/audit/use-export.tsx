@@ -1,12 +1,12 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useEffect, useRef, useState } from 'react';
+import { type ReactElement, useEffect, useRef, useState } from 'react';
 import { Button } from '../ui/button.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { toast } from '../ui/toast.ts';
 import type { AuditFilter } from './filter.ts';
 import { useConsole } from '../shell/console-provider.tsx';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 type Progress =
   | { readonly kind: 'idle' }
@@ -34,7 +34,12 @@ export function useExport(filter: AuditFilter): Exporting {
     let bytes = 0;
     setProgress({ kind: 'running', bytes });
     try {
-      for await (const piece of reader.client.exportAudit({ ...reader.options(1), ...filter, subtree: true, signal: ending.signal })) {
+      for await (const piece of fullClient(reader.client).exportAudit({
+        ...reader.options(1),
+        ...filter,
+        subtree: true,
+        signal: ending.signal,
+      })) {
         pieces.push(Uint8Array.from(piece));
         bytes += piece.length;
         setProgress({ kind: 'running', bytes });

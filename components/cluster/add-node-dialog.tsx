@@ -1,8 +1,7 @@
 'use client';
 
 import { useMutation } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { useRef, useState } from 'react';
+import { type ReactElement, useRef, useState } from 'react';
 import { nodeFailures } from '../../lib/contract/cluster-health.ts';
 import { JoinProgress } from './join-progress.tsx';
 import { joiningOf, removalEffect } from './joining.ts';
@@ -17,6 +16,7 @@ import type { AddMemberRequest } from '../../lib/contract/schemas/cluster.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { MEMBERS_MS, memberFailure } from './member-failure.ts';
 import { joiningTitle, STANDBY_HINT } from './strings.ts';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 export interface AddDialogProps {
   readonly status: ClusterStatus;
@@ -35,7 +35,7 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
   const [readReplica, setReadReplica] = useState(false);
   const [faults, setFaults] = useState<Readonly<Record<string, string | null>>>({});
   const add = useMutation({
-    mutationFn: (body: AddMemberRequest) => reader.client.cluster.addMember(body, { timeoutMs: MEMBERS_MS }),
+    mutationFn: (body: AddMemberRequest) => fullClient(reader.client).cluster.addMember(body, { timeoutMs: MEMBERS_MS }),
   });
   const added = add.data === undefined ? null : joiningOf(status, add.data.data.id, add.data.data.incarnation);
 

@@ -2,8 +2,7 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { Download, Plus } from 'lucide-react';
-import type { ReactElement } from 'react';
-import { Suspense, useState, useSyncExternalStore } from 'react';
+import { type ReactElement, Suspense, useState, useSyncExternalStore } from 'react';
 import { GroupsOverview } from './groups-overview.tsx';
 import { JoinProgress } from './join-progress.tsx';
 import { joiningNodes } from './joining.ts';
@@ -29,6 +28,7 @@ import { lazyPart } from '../ui/lazy-part.ts';
 import { EncryptionPanel } from '../encryption/encryption-panel.tsx';
 import { useMayAct } from '../shell/permissions.ts';
 import { ConsolePage } from '../shell/console-page.tsx';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 const BackupDialog = lazyPart(async () => (await import('./backup-dialog.tsx')).BackupDialog);
 const TransferDialog = lazyPart(async () => (await import('./transfer-leadership-dialog.tsx')).TransferDialog);
@@ -50,7 +50,7 @@ function useCurrentStatus(own: ClusterStatus | null): ClusterStatus | null {
   const leader = own !== null && isStalled(own, own.node) ? (firstGroup(own)?.leader ?? undefined) : undefined;
   const { data, isError } = useQuery({
     queryKey: ['status', leader],
-    queryFn: async ({ signal }) => (await client.cluster.status({ node: leader, session: false, retry: false, signal })).data,
+    queryFn: async ({ signal }) => (await fullClient(client).cluster.status({ node: leader, session: false, retry: false, signal })).data,
     enabled: leader !== undefined,
     refetchInterval: LEADER_MS,
     gcTime: 0,

@@ -1,16 +1,15 @@
 'use client';
 
 import { Pause, Play } from 'lucide-react';
-import type { ReactElement } from 'react';
-import { Suspense, useMemo, useState } from 'react';
+import { type ReactElement, Suspense, useMemo, useState } from 'react';
 import { formatNumber } from '../ui/format.ts';
 import { ageText } from '../ui/time.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { Panel } from '../ui/page.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
-import type { Sample, Series } from '../shell/live/lag-samples.ts';
-import { HISTORY_MS, lagRows, seriesOf } from '../shell/live/lag-samples.ts';
+import { type Sample, HISTORY_MS } from '../shell/live/lag-samples.ts';
+import { type Series, lagRows, seriesOf } from '../shell/live/lag-series.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { latencyText } from '../../lib/kernel/duration-text.ts';
 

@@ -1,10 +1,9 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useEffect, useEffectEvent, useRef } from 'react';
+import { type ReactElement, useEffect, useEffectEvent, useRef } from 'react';
 import uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
-import type { Series } from '../shell/live/lag-samples.ts';
+import type { Series } from '../shell/live/lag-series.ts';
 import { formatNumber } from '../ui/format.ts';
 import { latencyText } from '../../lib/kernel/duration-text.ts';
 

@@ -1,8 +1,7 @@
 'use client';
 
 import { useMutation } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
 import { toast } from '../ui/toast.ts';
@@ -10,10 +9,11 @@ import { removalEffect } from './joining.ts';
 import { MEMBERS_MS, memberFailure } from './member-failure.ts';
 import { remainingVotersText } from './strings.ts';
 import type { RemoveDialogProps } from './remove-node-dialog.tsx';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 /** Promotes a read replica to a voter, or demotes any other member. */
 export function MemberRoleDialog({ status, node, onClose }: RemoveDialogProps): ReactElement {
-  const { cluster } = useConsole().reader.client;
+  const { cluster } = fullClient(useConsole().reader.client);
   const [{ promotes, votes, left, spare }] = useState(() => ({
     ...removalEffect(status, node),
     promotes: status.nodes.some(({ id, readReplica }) => id === node && readReplica),

@@ -1,10 +1,10 @@
-import type { UseQueryOptions } from '@tanstack/react-query';
-import { queryOptions } from '@tanstack/react-query';
+import { type UseQueryOptions, queryOptions } from '@tanstack/react-query';
 import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
 import type { ReplicaJournal } from '../../lib/contract/schemas/journal.ts';
 import { failuresOf } from '../shell/queries/retry.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { Reader } from '../shell/queries/reader.ts';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 const AGAIN_MS = 30_000;
 const RETRY_MS = 3000;
@@ -23,7 +23,7 @@ export function journalQuery(reader: Reader, group: string, node: string): UseQu
     queryKey: [...keys.journals(group), node],
     refetchInterval: ({ state }) => (state.error === null ? AGAIN_MS : RETRY_MS),
     queryFn: async ({ signal }) => {
-      const { data } = await reader.client.cluster.journal(group, { node, retry: false, signal });
+      const { data } = await fullClient(reader.client).cluster.journal(group, { node, retry: false, signal });
       return { node, journal: data, heardAtMs: Date.now() };
     },
   };

@@ -1,8 +1,7 @@
 'use client';
 
 import { useMutation } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import { remainingVotersText } from './strings.ts';
 import { removalEffect } from './joining.ts';
 import { paths } from '../shell/paths.ts';
@@ -12,6 +11,7 @@ import { TypedName } from '../ui/typed-name.tsx';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { MEMBERS_MS, memberFailure } from './member-failure.ts';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 export interface RemoveDialogProps {
   readonly status: ClusterStatus;
@@ -26,7 +26,7 @@ export function RemoveDialog({ status, node, onClose }: RemoveDialogProps): Reac
   // The effect is computed when the dialog opens, because the status no longer contains the node after its removal.
   const [{ votes, leads, left, spare }] = useState(() => removalEffect(status, node));
   const remove = useMutation({
-    mutationFn: () => reader.client.cluster.removeMember(node, { timeoutMs: MEMBERS_MS }),
+    mutationFn: () => fullClient(reader.client).cluster.removeMember(node, { timeoutMs: MEMBERS_MS }),
     onSuccess: () => {
       toast({ title: `${node} is removed.`, look: 'ok' });
       onClose();

@@ -7,6 +7,7 @@ import { toast } from '../ui/toast.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { NO_LEADER } from './strings.ts';
 import { writeFailure } from '../shell/writes/write-failure.ts';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 /** Time limit for a transfer of leadership. It is longer than any transfer may take. */
 const TRANSFER_MS = 15_000;
@@ -22,7 +23,7 @@ export interface TransferDialogProps {
 export function TransferDialog({ group, from, to, onClose }: TransferDialogProps): ReactElement {
   const { reader } = useConsole();
   const transfer = useMutation({
-    mutationFn: () => reader.client.cluster.transferLeader(group, to, { timeoutMs: TRANSFER_MS }),
+    mutationFn: () => fullClient(reader.client).cluster.transferLeader(group, to, { timeoutMs: TRANSFER_MS }),
     onSuccess: () => {
       toast({ title: `${to} is now the leader.`, look: 'ok' });
       onClose();

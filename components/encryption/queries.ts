@@ -2,6 +2,7 @@ import type { UseQueryOptions } from '@tanstack/react-query';
 import { keys } from '../shell/queries/keys.ts';
 import type { Reader } from '../shell/queries/reader.ts';
 import type { EncryptionStatus } from '../../lib/contract/schemas/encryption.ts';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 const ENCRYPTION_POLL_MS = 3000;
 
@@ -11,6 +12,6 @@ export function encryptionQuery(reader: Reader): UseQueryOptions<EncryptionStatu
     queryKey: keys.encryption(),
     refetchInterval: ENCRYPTION_POLL_MS,
     staleTime: 0,
-    queryFn: async ({ signal }) => (await reader.client.cluster.encryption({ consistency: 'eventual', signal })).data,
+    queryFn: async ({ signal }) => (await fullClient(reader.client).cluster.encryption({ consistency: 'eventual', signal })).data,
   };
 }

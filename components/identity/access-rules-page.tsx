@@ -2,8 +2,7 @@
 
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { Plus } from 'lucide-react';
-import type { ReactElement } from 'react';
-import { Suspense, useState } from 'react';
+import { type ReactElement, Suspense, useState } from 'react';
 import { RulesTable } from './rules-table.tsx';
 import { Button } from '../ui/button.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
@@ -16,6 +15,7 @@ import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
 import { useChangeRule } from './use-change-rule.ts';
 import { ConsolePage } from '../shell/console-page.tsx';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 const RuleDialog = lazyPart(async () => (await import('./rule-dialog.tsx')).RuleDialog);
 const TestAccessDialog = lazyPart(async () => (await import('./test-access-dialog.tsx')).TestAccessDialog);
@@ -27,7 +27,7 @@ const GONE = 0;
 /** Page with the access rules, which give access to accounts and tokens of other systems. */
 export function AccessRulesPage(): ReactElement {
   const { reader } = useConsole();
-  const list = useQuery({ queryKey: keys.accessRules(), queryFn: ({ signal }) => reader.client.accessRules.list({ signal }) });
+  const list = useQuery({ queryKey: keys.accessRules(), queryFn: ({ signal }) => fullClient(reader.client).accessRules.list({ signal }) });
   const [changing, setChanging] = useState<AccessRuleDocument | 'new' | null>(null);
   const [removing, setRemoving] = useState<AccessRuleDocument | null>(null);
   const [trying, setTrying] = useState(false);
@@ -42,7 +42,7 @@ export function AccessRulesPage(): ReactElement {
       setRemoving((open) => (open === null ? null : now));
     },
   );
-  const attempt = useMutation({ mutationFn: async (body: TryAccessRequest) => reader.client.accessRules.try(body) });
+  const attempt = useMutation({ mutationFn: async (body: TryAccessRequest) => fullClient(reader.client).accessRules.try(body) });
   const rules = list.data?.data.items;
   return (
     <ConsolePage

@@ -2,8 +2,7 @@
 
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { KeyRound, Plus } from 'lucide-react';
-import type { ReactElement } from 'react';
-import { Suspense, useEffect, useState } from 'react';
+import { type ReactElement, Suspense, useEffect, useState } from 'react';
 import { grantLines } from '../shell/grant-lines.ts';
 import { pluralize } from '../ui/format.ts';
 import { isInForce, isLastAdmin, sortKeys } from './key-state.ts';
@@ -18,8 +17,7 @@ import type { ApiKey } from '../../lib/contract/model.ts';
 import { apiKeysQuery } from './queries.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
-import type { FirstFailure } from '../shell/reads/read-state.ts';
-import { readState } from '../shell/reads/read-state.ts';
+import { type FirstFailure, readState } from '../shell/reads/read-state.ts';
 import { useCreateKey, useRevokeKey } from './use-keys.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { ConsolePage } from '../shell/console-page.tsx';

@@ -1,14 +1,14 @@
 'use client';
 
 import { useMutation } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import { usernameFault } from '../../lib/contract/users.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
 import { writeFailure } from '../shell/writes/write-failure.ts';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 /** Invites an administrator, and opens the invitation in this tab. */
 export function FirstAccountDialog({ onClose }: { readonly onClose: () => void }): ReactElement {
@@ -17,7 +17,8 @@ export function FirstAccountDialog({ onClose }: { readonly onClose: () => void }
   const [fault, setFault] = useState<string | null>(null);
   const { isPending, isSuccess, error, mutate } = useMutation({
     mutationFn: async (username: string) => {
-      const { url } = (await idempotent(username, async (options) => client.users.invite({ username, role: 'admin' }, options))).data;
+      const { url } = (await idempotent(username, async (options) => fullClient(client).users.invite({ username, role: 'admin' }, options)))
+        .data;
       if (url === null)
         throw new Error(`${username} was created, but the link for their password was lost. Choose Reset password under Manage, Users.`);
       // The node may advertise another address than the one in this browser.

@@ -1,13 +1,13 @@
 'use client';
 
 import { useQuery } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { Suspense, useState } from 'react';
+import { type ReactElement, Suspense, useState } from 'react';
 import { administers } from '../shell/administers.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { keys } from '../shell/queries/keys.ts';
 import { Button } from '../ui/button.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 const FirstAccountDialog = lazyPart(async () => (await import('./first-account-dialog.tsx')).FirstAccountDialog);
 
@@ -21,9 +21,9 @@ export function FirstAccount(): ReactElement | null {
     enabled,
     staleTime: 0,
     queryFn: async ({ signal }) => {
-      const { data: local } = await reader.client.users.list({ signal });
+      const { data: local } = await fullClient(reader.client).users.list({ signal });
       if (!local.enabled || local.items.some(({ state }) => state === 'active')) return false;
-      return (await reader.client.people.list({ signal, limit: 1 }).page()).data.items.length === 0;
+      return (await fullClient(reader.client).people.list({ signal, limit: 1 }).page()).data.items.length === 0;
     },
   });
   if (!isOpen && !(enabled && isFirst === true)) return null;

@@ -1,19 +1,17 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import type { Role } from '../../lib/contract/model.ts';
 import type { InviteUserRequest } from '../../lib/contract/schemas/users.ts';
-import { scopeFault } from '../../lib/contract/scope.ts';
+import { scopeFault } from '../../lib/contract/names.ts';
 import { usernameFault } from '../../lib/contract/users.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { RoleChoice } from './role-choice.tsx';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
-import { FormDialog } from '../ui/form-dialog.tsx';
+import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
 import { scopeOf } from './key-state.ts';
 import { GROUPS_HINT } from './strings.ts';
 import { ScopeField } from './scope-field.tsx';
-import type { FormError } from '../ui/form-dialog.tsx';
 
 export interface InviteDialogProps {
   readonly pending: boolean;

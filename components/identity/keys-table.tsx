@@ -8,8 +8,7 @@ import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { Table, tableStyle, Td, Th } from '../ui/table.tsx';
-import type { KeyState } from './key-state.ts';
-import { isInForce, keyState } from './key-state.ts';
+import { type KeyState, isInForce, keyState } from './key-state.ts';
 
 const KEY_STATE_LABELS = { active: 'active', expired: 'expired', revoked: 'revoked', soon: 'expires soon' } as const;
 

@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useRef, useState } from 'react';
+import { type ReactElement, useRef, useState } from 'react';
 import { REVOCATIONS } from '../../lib/client/revoke-leftover.ts';
 import type { Leftover, Leftovers } from '../../lib/contract/schemas/users.ts';
 import { Badge } from '../ui/badge.tsx';

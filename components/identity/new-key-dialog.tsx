@@ -1,19 +1,15 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useState } from 'react';
-import type { Role } from '../../lib/contract/model.ts';
-import { ROLES } from '../../lib/contract/model.ts';
-import { scopeFault } from '../../lib/contract/scope.ts';
+import { type ReactElement, useState } from 'react';
+import { type Role, ROLES } from '../../lib/contract/model.ts';
+import { scopeFault } from '../../lib/contract/names.ts';
 import type { CreateKeyRequest } from '../../lib/contract/schemas/access.ts';
 import { ROLE_LABELS } from '../shell/strings.ts';
 import { Field, fieldText, NativeSelect, TextInput } from '../ui/field.tsx';
-import { FormDialog } from '../ui/form-dialog.tsx';
-import type { Lifetime } from './key-state.ts';
-import { expiryOf, scopeOf } from './key-state.ts';
+import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
+import { type Lifetime, expiryOf, scopeOf } from './key-state.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { ScopeField } from './scope-field.tsx';
-import type { FormError } from '../ui/form-dialog.tsx';
 
 const LIFETIME_LABELS = {
   never: 'never',

@@ -1,8 +1,7 @@
 'use client';
 
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { Suspense, useState } from 'react';
+import { type ReactElement, Suspense, useState } from 'react';
 import { isInForce } from './key-state.ts';
 import { KeysTable } from './keys-table.tsx';
 import { useNow } from '../ui/time.tsx';
@@ -20,6 +19,7 @@ import { readState } from '../shell/reads/read-state.ts';
 import type { CreateOwnKeyRequest } from '../../lib/contract/schemas/access.ts';
 import { ConsolePage } from '../shell/console-page.tsx';
 import { writeFailure } from '../shell/writes/write-failure.ts';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 const LEAD =
   'A personal access token lets scripts act as you. It never exceeds your permissions, and is suspended after 30 days without a sign-in.';
@@ -38,13 +38,14 @@ export function OwnKeysPage(): ReactElement {
   const [creating, setCreating] = useState(false);
   const list = useQuery({
     queryKey: keys.ownKeys(),
-    queryFn: ({ signal }) => reader.client.ownKeys.list({ signal }),
+    queryFn: ({ signal }) => fullClient(reader.client).ownKeys.list({ signal }),
     enabled: isPerson,
   });
   const idempotent = useIdempotent();
   // The answer contains the secret, which must not stay in a cache.
   const create = useMutation({
-    mutationFn: async (body: CreateOwnKeyRequest) => idempotent(body, async (options) => reader.client.ownKeys.create(body, options)),
+    mutationFn: async (body: CreateOwnKeyRequest) =>
+      idempotent(body, async (options) => fullClient(reader.client).ownKeys.create(body, options)),
     onSuccess: () => {
       setCreating(false);
       void showAcknowledged(queries, keys.ownKeys());
@@ -52,7 +53,7 @@ export function OwnKeysPage(): ReactElement {
     gcTime: 0,
   });
   const revoke = useMutation({
-    mutationFn: async (id: string) => reader.client.ownKeys.revoke(id),
+    mutationFn: async (id: string) => fullClient(reader.client).ownKeys.revoke(id),
     onSuccess: () => {
       setRevoking(null);
       void showAcknowledged(queries, keys.ownKeys());

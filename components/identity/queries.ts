@@ -3,6 +3,7 @@ import type { Answer } from '../../lib/client/types.ts';
 import type { ApiKeyList } from '../../lib/contract/schemas/access.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { Reader } from '../shell/queries/reader.ts';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 /** Largest page that the API allows, so that all keys fit in one. */
 const PAGE = 1000;
@@ -13,7 +14,9 @@ export function apiKeysQuery(reader: Reader) {
     queryKey: keys.apiKeys(),
     initialPageParam: undefined as string | undefined,
     queryFn: ({ pageParam, signal }): Promise<Answer<ApiKeyList>> =>
-      reader.client.keys.list({ ...reader.options(null), limit: PAGE, cursor: pageParam, signal }).page(),
+      fullClient(reader.client)
+        .keys.list({ ...reader.options(null), limit: PAGE, cursor: pageParam, signal })
+        .page(),
     getNextPageParam: (last: Answer<ApiKeyList>) => last.data.nextCursor ?? undefined,
   });
 }

@@ -3,10 +3,9 @@
 import type { ReactElement } from 'react';
 import type { ApiKey } from '../../lib/contract/model.ts';
 import { Ago } from '../ui/time.tsx';
-import { FormDialog } from '../ui/form-dialog.tsx';
+import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
 import { InfoDialog } from '../ui/info-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
-import type { FormError } from '../ui/form-dialog.tsx';
 
 export interface RevokeDialogProps {
   readonly apiKey: ApiKey;

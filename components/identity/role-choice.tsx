@@ -1,5 +1,4 @@
-import type { ReactElement } from 'react';
-import { useId } from 'react';
+import { type ReactElement, useId } from 'react';
 import { ROLES, type Role } from '../../lib/contract/model.ts';
 import { ROLE_LABELS } from '../shell/strings.ts';
 

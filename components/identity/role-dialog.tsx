@@ -1,8 +1,7 @@
 'use client';
 
 import { useQuery } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import type { Role } from '../../lib/contract/model.ts';
 import { LOCAL_ISSUER } from '../../lib/contract/users.ts';
 import { useConsole } from '../shell/console-provider.tsx';
@@ -11,11 +10,16 @@ import { FormDialog } from '../ui/form-dialog.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { RoleChoice } from './role-choice.tsx';
 import { useChangeRule } from './use-change-rule.ts';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 /** Changes the role in the access rule that a local user's invitation has created. */
 export function RoleDialog({ username, onClose }: { readonly username: string; readonly onClose: () => void }): ReactElement {
   const { client } = useConsole().reader;
-  const list = useQuery({ queryKey: keys.accessRules(), queryFn: async ({ signal }) => client.accessRules.list({ signal }), staleTime: 0 });
+  const list = useQuery({
+    queryKey: keys.accessRules(),
+    queryFn: async ({ signal }) => fullClient(client).accessRules.list({ signal }),
+    staleTime: 0,
+  });
   const change = useChangeRule(onClose, () => undefined);
   const [chosen, setChosen] = useState<Role | ''>('');
   const name = `user-${username}`;

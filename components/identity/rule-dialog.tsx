@@ -1,23 +1,20 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useId, useState } from 'react';
-import type { Role } from '../../lib/contract/model.ts';
-import { ROLES } from '../../lib/contract/model.ts';
+import { type ReactElement, useId, useState } from 'react';
+import { type Role, ROLES } from '../../lib/contract/model.ts';
 import { widenings } from '../../lib/contract/rule-changes.ts';
-import { scopeFault } from '../../lib/contract/scope.ts';
+import { scopeFault } from '../../lib/contract/names.ts';
 import type { AccessRuleDocument, PutAccessRuleRequest } from '../../lib/contract/schemas/people.ts';
 import { ROLE_LABELS } from '../shell/strings.ts';
 import { Button } from '../ui/button.tsx';
 import { Field, fieldText, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
-import { FormDialog } from '../ui/form-dialog.tsx';
+import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { conditionText, readConditions } from '../../lib/contract/conditions.ts';
 import { scopeOf } from './key-state.ts';
 import { LOCAL_ISSUER, ruleNameFault } from '../../lib/contract/users.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { ScopeField } from './scope-field.tsx';
-import type { FormError } from '../ui/form-dialog.tsx';
 
 export interface RuleDialogProps {
   /** Saved version of the rule; null for a new rule. */

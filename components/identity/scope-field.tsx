@@ -1,9 +1,9 @@
 'use client';
 
 import { useInfiniteQuery } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { useEffect, useRef, useState } from 'react';
-import { covers, scopeFault } from '../../lib/contract/scope.ts';
+import { type ReactElement, useEffect, useRef, useState } from 'react';
+import { covers } from '../../lib/contract/scope.ts';
+import { scopeFault } from '../../lib/contract/names.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { namespacesQuery } from '../shell/queries/namespaces.ts';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';

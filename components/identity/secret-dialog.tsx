@@ -1,8 +1,7 @@
 'use client';
 
 import { Check, Copy } from 'lucide-react';
-import type { ReactElement } from 'react';
-import { useRef, useState } from 'react';
+import { type ReactElement, useRef, useState } from 'react';
 import { Button } from '../ui/button.tsx';
 import { writeClipboard } from '../ui/copy-text.ts';
 import { toast } from '../ui/toast.ts';

@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import type { TryAccessAnswer, TryAccessRequest } from '../../lib/contract/schemas/people.ts';
 import { grantLines } from '../shell/grant-lines.ts';
 import { Field, fieldText, TextArea } from '../ui/field.tsx';

@@ -12,6 +12,7 @@ import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { writeFailure } from '../shell/writes/write-failure.ts';
 import type { FormError } from '../ui/form-dialog.tsx';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 /** A change of a rule. `rule` is null if the rule is deleted. */
 export interface RuleChange {
@@ -46,11 +47,15 @@ export function useChangeRule(onDone: () => void, onOvertaken: (now: AccessRuleD
     mutationFn: async ({ name, rule, revision, confirm }: RuleChange) => {
       const options = { confirm, ...(revision === null ? { ifNoneMatch: '*' as const } : { ifMatch: String(revision) }) };
       if (rule !== null)
-        return idempotent([name, rule, options], async (key) => reader.client.accessRules.put(name, rule, { ...options, ...key }));
-      return reader.client.accessRules.delete(name, options).catch((failure: unknown) => {
-        // Somebody else has deleted it first, which is what the reader wants.
-        if (!isConfmanError(failure, 'document-not-found')) throw failure;
-      });
+        return idempotent([name, rule, options], async (key) =>
+          fullClient(reader.client).accessRules.put(name, rule, { ...options, ...key }),
+        );
+      return fullClient(reader.client)
+        .accessRules.delete(name, options)
+        .catch((failure: unknown) => {
+          // Somebody else has deleted it first, which is what the reader wants.
+          if (!isConfmanError(failure, 'document-not-found')) throw failure;
+        });
     },
     onSuccess: (answer, { name, rule }) => {
       const groups = answer?.data.pending ?? [];

@@ -9,6 +9,7 @@ import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { writeFailure } from '../shell/writes/write-failure.ts';
 import type { FormError } from '../ui/form-dialog.tsx';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 /** A key that was just created. Its secret is stored nowhere else. */
 export interface NewKey {
@@ -33,7 +34,8 @@ export function useCreateKey(onCreated: () => void): CreatingKey {
   const [created, setCreated] = useState<NewKey | null>(null);
   const idempotent = useIdempotent();
   const mutation = useMutation({
-    mutationFn: async (request: CreateKeyRequest) => idempotent(request, async (options) => reader.client.keys.create(request, options)),
+    mutationFn: async (request: CreateKeyRequest) =>
+      idempotent(request, async (options) => fullClient(reader.client).keys.create(request, options)),
     onSuccess: ({ data }) => {
       setCreated({ name: data.name, secret: data.secret });
       onCreated();
@@ -66,7 +68,7 @@ export function useRevokeKey(onRevoked: (id: string) => void): RevokingKey {
   const { reader } = useConsole();
   const queries = useQueryClient();
   const mutation = useMutation({
-    mutationFn: async (id: string) => reader.client.keys.revoke(id),
+    mutationFn: async (id: string) => fullClient(reader.client).keys.revoke(id),
     onSuccess: (_answer, id) => {
       onRevoked(id);
       void showAcknowledged(queries, keys.apiKeys());

@@ -3,9 +3,8 @@
 import type { ReactElement } from 'react';
 import type { LocalUser, ResetUserRequest } from '../../lib/contract/schemas/users.ts';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
-import { FormDialog } from '../ui/form-dialog.tsx';
+import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
 import { GROUPS_HINT } from './strings.ts';
-import type { FormError } from '../ui/form-dialog.tsx';
 
 export interface UserDialogProps {
   readonly user: LocalUser;

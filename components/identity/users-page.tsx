@@ -2,8 +2,7 @@
 
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { KeyRound, LogOut, type LucideIcon, Pencil, Trash2 } from 'lucide-react';
-import type { ReactElement } from 'react';
-import { Suspense, useEffect, useEffectEvent, useState } from 'react';
+import { type ReactElement, Suspense, useEffect, useEffectEvent, useState } from 'react';
 import { grantLines } from '../shell/grant-lines.ts';
 import { USER_ACTION_LABELS } from './strings.ts';
 import { Button } from '../ui/button.tsx';
@@ -30,6 +29,7 @@ import { paths } from '../shell/paths.ts';
 import { useAddress } from '../shell/navigation/use-address.ts';
 import { ActionsMenu } from '../shell/actions-menu.tsx';
 import { writeFailure } from '../shell/writes/write-failure.ts';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 const USER_STATE_LABELS = { invited: 'invited', 'invitation-expired': 'invitation expired' } as const;
 
@@ -42,7 +42,7 @@ const ConfirmDialog = lazyPart(async () => (await import('../ui/confirm-dialog.t
 
 /** The page's dialogs, and the changes that they submit. */
 function useUserChanges() {
-  const { client } = useConsole().reader;
+  const client = fullClient(useConsole().reader.client);
   const queries = useQueryClient();
   const idempotent = useIdempotent();
   // Users have access rules of their own, and leave keys and webhooks behind.
@@ -111,7 +111,7 @@ function useInviteLink(canInvite: boolean | undefined, open: () => void): void {
 
 /** Page with all users, and their permissions under the current rules. */
 export function UsersPage(): ReactElement {
-  const { client } = useConsole().reader;
+  const client = fullClient(useConsole().reader.client);
   const list = useQuery({
     queryKey: keys.people(),
     queryFn: async ({ signal }) => {

@@ -6,6 +6,7 @@ import type { LabRequest, LabState } from '../../lib/contract/schemas/cluster.ts
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { labQuery } from './queries.ts';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 const SET_MS = 3_000;
 
@@ -55,7 +56,7 @@ export function useFaults(status: ClusterStatus | null, via: string, enabled: bo
   const mutation = useMutation({
     mutationFn: async (changes: readonly Change[]) => {
       // The nodes are changed one after the other, because the first changes may repair the links that the next ones need.
-      for (const { node, change } of changes) await reader.client.lab.set(change, { node, timeoutMs: SET_MS });
+      for (const { node, change } of changes) await fullClient(reader.client).lab.set(change, { node, timeoutMs: SET_MS });
     },
     onSettled: () => queries.invalidateQueries({ queryKey: keys.lab() }),
   });

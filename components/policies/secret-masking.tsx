@@ -1,10 +1,9 @@
 'use client';
 
 import { Eye, EyeOff } from 'lucide-react';
-import type { ReactElement, ReactNode } from 'react';
-import { createContext, useContext, useMemo, useState } from 'react';
+import { type ReactElement, type ReactNode, createContext, useContext, useMemo, useState } from 'react';
 import { isSecretKey, type Masks, secretFinder, secretsOf } from '../../lib/contract/secrets.ts';
-import { Button, buttonStyle } from '../ui/button.tsx';
+import { buttonStyle } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { useEnvironment, usePolicyOf } from './environment.tsx';
 
@@ -82,76 +81,11 @@ export interface Masking {
  * Returns whether the values of a key are hidden on this page. This only protects against people who look at the screen. Everybody who may
  * read the key can show its value.
  */
-export function useMasking(namespace: string, key: string, values: SecretProps['values'], always = false): Masking {
+export function useMasking(namespace: string, key: string, values: readonly (string | null | undefined)[], always = false): Masking {
   const masks = useMasks(namespace);
   const { names, show } = useContext(Context);
   const name = JSON.stringify([namespace, key]);
   return { masked: (always || isSecretKey(masks, key, ...values)) && !names.has(name), reveal: () => show(name) };
-}
-
-export interface SecretProps {
-  readonly namespace: string;
-  readonly entryKey: string;
-  /** Values that the children show. They are checked for credentials. */
-  readonly values: readonly (string | null | undefined)[];
-  /** Masks them whatever the policies of `namespace` say. */
-  readonly always?: boolean | undefined;
-  /** Whether the button gets the focus at once. */
-  readonly takesFocus?: boolean | undefined;
-  readonly onReveal?: (() => void) | undefined;
-  /** What is shown below the button while the values are masked. */
-  readonly preview?: ReactNode;
-  readonly children: ReactNode;
-}
-
-/** Shows the values of a key. If they are secret, a button shows them first. */
-export function Secret({
-  namespace,
-  entryKey,
-  values,
-  always,
-  takesFocus = false,
-  onReveal,
-  preview,
-  children,
-}: SecretProps): ReactElement {
-  const { masked, reveal } = useMasking(namespace, entryKey, values, always);
-  const [asked, setAsked] = useState(false);
-  if (masked) {
-    return (
-      <>
-        <div className="flex min-h-24 flex-1 flex-wrap items-center justify-center gap-3 rounded-lg border bg-surface p-4">
-          <span aria-hidden className="text-ink-faint">
-            {MASK}
-          </span>
-          <Button
-            // oxlint-disable-next-line jsx-a11y/no-autofocus -- the reader has asked for this entry, and can continue by keyboard
-            autoFocus={takesFocus}
-            onClick={() => {
-              setAsked(true);
-              reveal();
-              onReveal?.();
-            }}
-          >
-            <Eye aria-hidden />
-            Show the value of {entryKey}
-          </Button>
-        </div>
-        {preview}
-      </>
-    );
-  }
-  if (!asked) return <>{children}</>;
-  return (
-    // The focus stays in the place of the button.
-    <div ref={focusOnce} tabIndex={-1} className="flex min-h-0 flex-1 flex-col outline-none">
-      {children}
-    </div>
-  );
-}
-
-function focusOnce(place: HTMLElement | null): void {
-  if (place?.contains(document.activeElement) === false) place.focus();
 }
 
 export interface SecretLineProps {

@@ -1,5 +1,5 @@
 /** The fields of a policy as texts of a form. Only edited fields are written, so all others stay exactly as they are stored. */
-import { isWithin } from '../../lib/contract/names.ts';
+import { isWithin } from '../../lib/contract/hierarchy.ts';
 import { POLICY_COLOURS } from '../../lib/contract/policy.ts';
 import type { Policy } from '../../lib/contract/schemas/policies.ts';
 import { parseLimit, parseStages } from '../policies/plan-input.ts';

@@ -13,7 +13,7 @@ import { Link } from '../ui/link.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { toast } from '../ui/toast.ts';
 import { inSettingsTerms } from '../policies/strings.ts';
-import { isWithin } from '../../lib/contract/names.ts';
+import { isWithin } from '../../lib/contract/hierarchy.ts';
 
 /** Why the policy of a path is refused. If a source has to change first, it offers that step. */
 export function Refusal({ path, message }: { readonly path: string; readonly message: string }): ReactElement {

@@ -2,7 +2,7 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { byStage } from '../../lib/changes/stages.ts';
-import { isWithin } from '../../lib/contract/names.ts';
+import { isWithin } from '../../lib/contract/hierarchy.ts';
 import { currentEntries } from '../entries/queries/change.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';

@@ -1,16 +1,15 @@
 'use client';
 
 import { useQueryClient } from '@tanstack/react-query';
-import type { ReactElement, ReactNode } from 'react';
-import { createContext, useContext, useEffect, useMemo, useRef, useState } from 'react';
-import { createClient } from '../../lib/client/create-client.ts';
+import { type ReactElement, type ReactNode, createContext, useContext, useEffect, useMemo, useRef, useState } from 'react';
+import { CoreClient } from '../../lib/client/core-client.ts';
+import { Exchange } from '../../lib/client/exchange.ts';
 import { Session } from '../../lib/client/session.ts';
 import type { Notice } from '../../lib/client/types.ts';
 import type { Session as SignedIn } from '../../lib/contract/schemas/access.ts';
 import { forwardingReads } from './reads/leader-reads.ts';
 import type { Reader } from './queries/reader.ts';
-import type { ReadingChoice } from './reads/token-cookie.ts';
-import { encodeReadingCookie, readingCookieName } from './reads/token-cookie.ts';
+import { type ReadingChoice, encodeReadingCookie, readingCookieName } from './reads/token-cookie.ts';
 import { nodeBehind, setNodeBehind } from './reads/node-behind.ts';
 import { sharingWaits } from './reads/shared-wait.ts';
 import { SignInWhenEnded } from './sign-in/sign-in-when-ended.tsx';
@@ -78,23 +77,25 @@ export function ConsoleProvider({
   // The server renders these components too, but reads nothing through them. It has no place to store a token.
   const client = useMemo(
     () =>
-      createClient({
-        endpoints: [''],
-        source: 'console',
-        session: typeof document === 'undefined' ? new Session() : Session.over(tokenStorage(browserSlots(clusterId))),
-        retry: { attemptsMax: 4 },
-        timeouts: { totalMs: 12_000 },
-        fetch: watchSession(
-          forwardingReads(
-            sharingWaits(async (url, init) => fetch(url, init), WAIT_MS),
-            () => nodeBehind(clusterId) !== null,
+      new CoreClient(
+        new Exchange({
+          endpoints: [''],
+          source: 'console',
+          session: typeof document === 'undefined' ? new Session() : Session.over(tokenStorage(browserSlots(clusterId))),
+          retry: { attemptsMax: 4 },
+          timeouts: { totalMs: 12_000 },
+          fetch: watchSession(
+            forwardingReads(
+              sharingWaits(async (url, init) => fetch(url, init), WAIT_MS),
+              () => nodeBehind(clusterId) !== null,
+            ),
+            () => setEnded(true),
           ),
-          () => setEnded(true),
-        ),
-        onNotice: (notice) => {
-          if (notice.type === 'version-dropped') setDropped((before) => [...before, notice]);
-        },
-      }),
+          onNotice: (notice) => {
+            if (notice.type === 'version-dropped') setDropped((before) => [...before, notice]);
+          },
+        }),
+      ),
     [clusterId],
   );
 

@@ -1,21 +1,23 @@
 'use client';
 
 import { useQuery } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, Suspense, useState } from 'react';
 import type { Webhook, WebhookDelivery } from '../../lib/contract/schemas/webhooks.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { Button } from '../ui/button.tsx';
-import { InfoDialog } from '../ui/info-dialog.tsx';
+import { lazyPart } from '../ui/lazy-part.ts';
 import { Ago } from '../ui/time.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
+import { fullClient } from '../../lib/client/create-client.ts';
+
+const InfoDialog = lazyPart(async () => (await import('../ui/info-dialog.tsx')).InfoDialog);
 
 export function resultOf({ status, error }: WebhookDelivery): string {
   return error ?? `HTTP ${status}`;
 }
 
 function Payload({ name, id }: { readonly name: string; readonly id: string }): ReactElement {
-  const { webhooks } = useConsole().reader.client;
+  const { webhooks } = fullClient(useConsole().reader.client);
   const { data, error } = useQuery({ queryKey: ['webhook-payload', name, id], queryFn: async () => webhooks.payload(name, id), gcTime: 0 });
   return (
     <pre className="font-mono text-xs break-all whitespace-pre-wrap">
@@ -60,12 +62,14 @@ export function Deliveries({ hook: { name, deliveries } }: { readonly hook: Webh
         </tbody>
       </Table>
       {shown === null ? null : (
-        <InfoDialog title={`Payload of ${shown}`} onClose={() => setShown(null)}>
-          <p className="mb-2 text-xs text-ink-soft">
-            Rebuilt from the audit log. Its links may name another node than those that were sent.
-          </p>
-          <Payload name={name} id={shown} />
-        </InfoDialog>
+        <Suspense>
+          <InfoDialog title={`Payload of ${shown}`} onClose={() => setShown(null)}>
+            <p className="mb-2 text-xs text-ink-soft">
+              Rebuilt from the audit log. Its links may name another node than those that were sent.
+            </p>
+            <Payload name={name} id={shown} />
+          </InfoDialog>
+        </Suspense>
       )}
     </details>
   );

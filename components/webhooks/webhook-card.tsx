@@ -13,6 +13,7 @@ import type { Webhook } from '../../lib/contract/schemas/webhooks.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { FORMAT_LABELS, TOPIC_LABELS } from './strings.ts';
 import { ActionsMenu } from '../shell/actions-menu.tsx';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 const STATE_LABELS = {
   active: 'Active',
@@ -41,7 +42,7 @@ export interface WebhookCardProps {
 }
 
 export function WebhookCard({ hook, onOpen, onChanged }: WebhookCardProps): ReactElement {
-  const { webhooks } = useConsole().reader.client;
+  const { webhooks } = fullClient(useConsole().reader.client);
   const { name, state, paused, host, format, events, namespaces } = hook;
   const test = useMutation({ mutationFn: async () => (await webhooks.test(name)).data, onError });
   const pause = useMutation({ mutationFn: (to: boolean) => webhooks.put(name, { paused: to }), onSuccess: onChanged, onError });

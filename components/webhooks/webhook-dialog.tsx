@@ -1,16 +1,14 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import type { PutWebhookRequest, Webhook } from '../../lib/contract/schemas/webhooks.ts';
 import { DEFAULT_TOPICS, WEBHOOK_FORMATS, WEBHOOK_TOPICS } from '../../lib/contract/webhooks.ts';
 import { Field, fieldText, NativeSelect, TextInput } from '../ui/field.tsx';
-import { FormDialog } from '../ui/form-dialog.tsx';
+import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
 import { FORMAT_LABELS, TOPIC_LABELS } from './strings.ts';
 import { scopeOf } from '../identity/key-state.ts';
 import { ScopeField } from '../identity/scope-field.tsx';
-import type { FormError } from '../ui/form-dialog.tsx';
 
 export interface WebhookDialogProps {
   /** Null for a new webhook. */

@@ -2,8 +2,7 @@
 
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { Plus } from 'lucide-react';
-import type { ReactElement } from 'react';
-import { Suspense, useState } from 'react';
+import { type ReactElement, Suspense, useState } from 'react';
 import { Button } from '../ui/button.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { SkeletonLines } from '../ui/skeleton.tsx';
@@ -18,6 +17,7 @@ import { readState } from '../shell/reads/read-state.ts';
 import { WebhookCard } from './webhook-card.tsx';
 import { ConsolePage } from '../shell/console-page.tsx';
 import { writeFailure } from '../shell/writes/write-failure.ts';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 const CONFIRMATIONS = {
   rotate: {
@@ -45,7 +45,7 @@ type Open =
   | { readonly kind: 'secret'; readonly change: WebhookChange };
 
 export function WebhooksPage(): ReactElement {
-  const { webhooks } = useConsole().reader.client;
+  const { webhooks } = fullClient(useConsole().reader.client);
   const list = useQuery({ queryKey: QUERY_KEY, queryFn: ({ signal }) => webhooks.list({ signal }), refetchInterval: REFRESH_MS });
   const [open, setOpen] = useState<Open | null>(null);
   const queries = useQueryClient();

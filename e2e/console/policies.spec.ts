@@ -1,6 +1,6 @@
 import { paths } from '../../components/shell/paths.ts';
 import { namespacePath } from '../../lib/contract/api-paths.ts';
-import { isWithin } from '../../lib/contract/names.ts';
+import { isWithin } from '../../lib/contract/hierarchy.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { SettingsPage } from '../pages/settings-page.ts';
 import { expectUsableEverywhere } from '../support/appearance.ts';

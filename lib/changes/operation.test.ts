@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { batchesOf } from './edit.ts';
+import { batchesOf } from './edit-batches.ts';
 import { operationOf } from './operation.ts';
 
 test('every operation requires the state that was seen', () => {

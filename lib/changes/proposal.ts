@@ -1,5 +1,5 @@
 /** Opens change requests, and starts their publication or rollout. */
-import type { ConfmanClient } from '../client/create-client.ts';
+import type { CoreClient } from '../client/core-client.ts';
 import { isConfmanError } from '../client/errors.ts';
 import type { ConfirmedWriteOptions, WriteOptions } from '../client/types.ts';
 import { type Dependency, TITLE_CHARS_MAX, dependencyLine } from '../contract/change-requests.ts';
@@ -37,7 +37,7 @@ const VERBS = { put: 'Set', delete: 'Delete', describe: 'Describe' } as const;
  * @throws ConfmanError only if opening fails
  */
 export async function openChangeRequest(
-  client: ConfmanClient,
+  client: CoreClient,
   proposal: RequestProposal,
   { idempotencyKey, confirm, ...options }: ConfirmedWriteOptions = {},
 ): Promise<OpenedRequest> {
@@ -56,7 +56,7 @@ export async function openChangeRequest(
 }
 
 /** While the cluster is being upgraded it may know neither origins nor parts, and then the request has none. */
-async function create(client: ConfmanClient, proposal: RequestProposal, options: WriteOptions): Promise<OpenedRequest> {
+async function create(client: CoreClient, proposal: RequestProposal, options: WriteOptions): Promise<OpenedRequest> {
   const { namespace, operations, draft, origin, part } = proposal;
   const body = { ...textsOf(proposal), draft, operations: [...operations] };
   const send = async (request: NewChangeRequest, unordered: boolean): Promise<OpenedRequest> => {

@@ -2,7 +2,7 @@
 import { fitsInBatch, inBatches } from './batches.ts';
 import { isConfmanError } from '../client/errors.ts';
 import type { BatchOperation } from '../contract/schemas/entries.ts';
-import type { ConfmanClient } from '../client/create-client.ts';
+import type { CoreClient } from '../client/core-client.ts';
 import type { ConfmanError } from '../client/errors.ts';
 import type { ConfirmedWriteOptions } from '../client/types.ts';
 
@@ -16,7 +16,7 @@ export interface BatchOptions extends ConfirmedWriteOptions {
 
 /** Validates operations with server-side dry runs. @throws ConfmanError if the cluster is unavailable */
 export async function validateOperations(
-  client: ConfmanClient,
+  client: CoreClient,
   namespace: string,
   operations: readonly BatchOperation[],
   options: BatchOptions = {},
@@ -29,7 +29,7 @@ export async function validateOperations(
 
 /** Sends operations as one atomic write. A single value that exceeds the size of a batch is sent as a PUT. */
 export async function sendBatch(
-  { config }: ConfmanClient,
+  { config }: CoreClient,
   namespace: string,
   operations: readonly BatchOperation[],
   { message, dryRun = false, ...options }: BatchOptions,

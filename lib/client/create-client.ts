@@ -2,104 +2,47 @@
  * The TypeScript client. It covers the whole REST API with types, and sends the version token of earlier answers with every call. It runs
  * in browsers and in Node.js.
  */
+import { type AuditOptions, CoreClient, auditFilter, exchangeOf } from './core-client.ts';
 import { Exchange } from './exchange.ts';
-import { consoleEvents } from './console-events.ts';
-import { Listing } from './listing.ts';
 import { query } from './request.ts';
-import { type NamespaceFilter, askingFor, isMeant, subtreeParameter } from './subtree.ts';
-import { ChangeRequests } from './resources/change-requests.ts';
-import { Cluster, Keys, Lab, SignIn } from './resources/cluster.ts';
-import { Config } from './resources/config.ts';
-import { Namespaces } from './resources/namespaces.ts';
-import { Readers } from './resources/readers.ts';
-import { Restarts } from './resources/restarts.ts';
+import { subtreeParameter } from './subtree.ts';
+import { Cluster, Keys, Lab } from './resources/cluster.ts';
 import type { PermitOptions, Permits } from './permits.ts';
 import { AccessRules, OwnKeys, People } from './resources/people.ts';
-import { Inheritance } from './resources/inheritance.ts';
-import { Policies } from './resources/policies.ts';
-import { Shards } from './resources/shards.ts';
-import type { Session } from './session.ts';
-import type { AuditEvent, AuditList } from '../contract/schemas/audit.ts';
-import type { Entry, SearchPage } from '../contract/schemas/entries.ts';
-import type { AuditAction } from '../contract/model.ts';
 import type { BackupDownload } from './backup.ts';
-import type { ConsoleEvent, EventsOptions } from './console-events.ts';
 import type { FollowItem, FollowOptions } from './follow.ts';
-import type { PageOptions } from './listing.ts';
 import type { Answer, ClientOptions, ReadOptions } from './types.ts';
 import type { SubscribeOptions, View } from './view/view.ts';
 import type { WatchItem, WatchOptions } from './watch.ts';
 import { Users } from './resources/users.ts';
 import { Webhooks } from './resources/webhooks.ts';
 
-export interface SearchOptions extends ReadOptions, PageOptions {
-  /** Only keys that start with this text. */
-  readonly prefix?: string | undefined;
-  /** Text to find, without regard to case. */
-  readonly search?: string | undefined;
-  readonly in?: readonly ('key' | 'value')[] | undefined;
-  readonly values?: boolean | undefined;
-}
-
-export interface AuditOptions extends ReadOptions, PageOptions, NamespaceFilter {
-  readonly key?: string | undefined;
-  readonly actor?: string | undefined;
-  readonly action?: AuditAction | undefined;
-  /** Time of the first event, RFC 3339. */
-  readonly from?: string | undefined;
-  readonly to?: string | undefined;
-  /** Text to find in action, actor, namespace, key, message and request id, without regard to case. */
-  readonly search?: string | undefined;
-}
-
 /**
- * Client of a cluster. The rarely used parts (backup, export, watching) are loaded at their first call, so that the console's first load
+ * Client of a cluster. The rarely used parts (backup, export, watching) are loaded at their first call, so that a browser's first load
  * does not include them.
  */
-export class ConfmanClient {
-  readonly namespaces: Namespaces;
-  readonly config: Config;
-  readonly changeRequests: ChangeRequests;
-  readonly policies: Policies;
-  readonly inheritance: Inheritance;
+export class ConfmanClient extends CoreClient {
   readonly cluster: Cluster;
-  readonly shards: Shards;
   readonly keys: Keys;
   readonly accessRules: AccessRules;
   readonly people: People;
   readonly ownKeys: OwnKeys;
   readonly users: Users;
   readonly webhooks: Webhooks;
-  readonly signIn: SignIn;
   readonly lab: Lab;
-  readonly readers: Readers;
-  readonly restarts: Restarts;
   readonly #exchange: Exchange;
 
   constructor(exchange: Exchange) {
+    super(exchange);
     this.#exchange = exchange;
-    this.namespaces = new Namespaces(exchange);
-    this.config = new Config(exchange);
-    this.changeRequests = new ChangeRequests(exchange);
-    this.policies = new Policies(exchange);
-    this.inheritance = new Inheritance(exchange);
     this.cluster = new Cluster(exchange);
-    this.shards = new Shards(exchange);
     this.keys = new Keys(exchange);
     this.accessRules = new AccessRules(exchange);
     this.people = new People(exchange);
     this.users = new Users(exchange);
     this.webhooks = new Webhooks(exchange);
     this.ownKeys = new OwnKeys(exchange);
-    this.signIn = new SignIn(exchange);
     this.lab = new Lab(exchange);
-    this.readers = new Readers(exchange);
-    this.restarts = new Restarts(exchange);
-  }
-
-  /** Versions that this client has seen or written so far. `session.export()` returns them for another process. */
-  get session(): Session {
-    return this.#exchange.session;
   }
 
   /**
@@ -110,41 +53,6 @@ export class ConfmanClient {
     const session = this.session.fork();
     session.import(token);
     return new ConfmanClient(this.#exchange.withSession(session));
-  }
-
-  /** Searches the entries of all namespaces that the key may read. */
-  search(options: SearchOptions = {}): Listing<Entry, SearchPage> {
-    const { prefix, search, values, limit } = options;
-    const where = options.in?.join(',');
-    return new Listing(
-      (cursor) =>
-        this.#exchange.call({
-          kind: 'read',
-          method: 'GET',
-          path: `/api/v1/configs${query({ prefix, search, in: where, values, limit, cursor })}`,
-          options,
-          expects: 'nextCursor',
-        }),
-      options.cursor,
-    );
-  }
-
-  /** Lists the audit events, newest first. */
-  audit(options: AuditOptions = {}): Listing<AuditEvent, AuditList> {
-    const { limit } = options;
-    return new Listing(async (cursor) => {
-      const answer = await askingFor(options, async (subtree) =>
-        this.#exchange.call<AuditList>({
-          kind: 'read',
-          method: 'GET',
-          path: `/api/v1/audit${query({ ...auditFilter(options), subtree, limit, cursor })}`,
-          options,
-          expects: 'nextCursor',
-        }),
-      );
-      const items = answer.data.items.filter(({ namespace }) => isMeant(options, namespace));
-      return { ...answer, data: { ...answer.data, items } };
-    }, options.cursor);
   }
 
   /** Downloads a backup of the whole cluster as one file. See `backup`. */
@@ -195,18 +103,14 @@ export class ConfmanClient {
   async permits(options: PermitOptions = {}): Promise<Permits> {
     return new (await import('./permits.ts')).Permits(this.#exchange, options);
   }
-
-  /** Yields the console's events: status, changes, audit and moves. See `consoleEvents`. */
-  events(options: EventsOptions): AsyncGenerator<ConsoleEvent, void, undefined> {
-    return consoleEvents(this.#exchange, options);
-  }
-}
-
-function auditFilter({ namespace, key, actor, action, from, to, search }: AuditOptions): Record<string, string | undefined> {
-  return { namespace, key, actor, action, from, to, search };
 }
 
 /** @throws ConfmanError `invalid-options` without an endpoint */
 export function createClient(options: ClientOptions): ConfmanClient {
   return new ConfmanClient(new Exchange(options));
+}
+
+/** Returns a client for the whole API that shares the session and the endpoints of `core`. */
+export function fullClient(core: CoreClient): ConfmanClient {
+  return new ConfmanClient(exchangeOf(core));
 }

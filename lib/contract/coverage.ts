@@ -2,8 +2,7 @@
  * Which entries a policy and its patterns cover. A policy covers the path of an entry, wherever its namespace ends and its key begins:
  * the policy of `shop/prod` knows both `db/password` in `shop/prod` and `prod/db/password` in `shop` as `db/password`.
  */
-import { NAMESPACE_SEGMENTS_MAX, isWithin } from './names.ts';
-import { ROOT_NAMESPACE } from './paths.ts';
+import { NAMESPACE_SEGMENTS_MAX, isWithin, ROOT_NAMESPACE } from './hierarchy.ts';
 import { matchesPattern } from './patterns.ts';
 
 /** Returns the start of the keys of a namespace that are below a path: empty for all keys, and null for none. */

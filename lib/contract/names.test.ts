@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { encodeName, entryPath } from './api-paths.ts';
-import { isKey, isNamespace, isWithin, keyFault, labelFault, namespaceFault, textFault } from './names.ts';
+import { isKey, isNamespace, keyFault, labelFault, namespaceFault, textFault } from './names.ts';
+import { isWithin } from './hierarchy.ts';
 
 describe('namespaceFault', () => {
   test.each(['a', 'teams/payments/prod', 'A.b-c_d', '0', 'a/b/c/d/e/f/g/h', 'x'.repeat(63)])('takes %s', (name) => {

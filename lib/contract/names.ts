@@ -2,8 +2,9 @@
  * Rules for the names of namespaces, keys, groups and nodes. Names are case-sensitive and never changed. A name that breaks a rule is
  * refused, and the answer states the rule.
  */
+import { NAMESPACE_SEGMENTS_MAX } from './hierarchy.ts';
+import { hasWildcard } from './scope.ts';
 
-export const NAMESPACE_SEGMENTS_MAX = 8;
 export const SEGMENT_CHARS_MAX = 63;
 export const KEY_CHARS_MAX = 256;
 
@@ -114,11 +115,6 @@ export function isKey(name: string): boolean {
   return keyFault(name) === null;
 }
 
-/** Whether `namespace` is `prefix` or below it. Only whole segments are compared. */
-export function isWithin(namespace: string, prefix: string): boolean {
-  return namespace === prefix || (namespace.startsWith(prefix) && namespace.charCodeAt(prefix.length) === 0x2f);
-}
-
 function codePoints(text: string): number {
   let count = 0;
   for (const _ of text) count++;
@@ -136,4 +132,10 @@ function codePointName(character: string): string {
 
 function quote(text: string): string {
   return JSON.stringify(text.length > 40 ? `${text.slice(0, 40)}…` : text);
+}
+
+/** Validates one element of a scope. */
+export function scopeFault(pattern: string): NameFault {
+  const sample = pattern.replaceAll(/(?<=^|\/)\*(?=\/|$)/g, 'x');
+  return hasWildcard(sample) ? '"*" stands for one whole segment, as in */prod' : namespaceFault(sample);
 }

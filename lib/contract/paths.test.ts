@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { isKey, isNamespace } from './names.ts';
-import { ROOT_NAMESPACE, candidatesOf, foldedPaths, homeOf, pathFault, pathOf, rangeWithin, readablePath } from './paths.ts';
+import { candidatesOf, foldedPaths, homeOf, pathFault, pathOf, rangeWithin, readablePath } from './paths.ts';
+import { ROOT_NAMESPACE } from './hierarchy.ts';
 
 describe('a path', () => {
   test('stands for an entry of any namespace that covers it, the longest first, and of the top', () => {

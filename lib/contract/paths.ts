@@ -3,9 +3,7 @@
  * entry wherever the namespace ends and the key begins.
  */
 import { isKey, isNamespace, keyFault } from './names.ts';
-
-/** Namespace of the entries at the top. Their path is only their key. */
-export const ROOT_NAMESPACE = 'consul-root';
+import { ROOT_NAMESPACE } from './hierarchy.ts';
 
 export interface EntryName {
   readonly namespace: string;

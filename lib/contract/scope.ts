@@ -1,16 +1,10 @@
 /**
  * Scopes of API keys and access rules. Each element covers a namespace and all below it. A segment that is `*` stands for any one segment.
  */
-import { type NameFault, isWithin, namespaceFault } from './names.ts';
+import { isWithin } from './hierarchy.ts';
 
 export function hasWildcard(pattern: string): boolean {
   return pattern.includes('*');
-}
-
-/** Validates one element of a scope. */
-export function scopeFault(pattern: string): NameFault {
-  const sample = pattern.replaceAll(/(?<=^|\/)\*(?=\/|$)/g, 'x');
-  return hasWildcard(sample) ? '"*" stands for one whole segment, as in */prod' : namespaceFault(sample);
 }
 
 /** Whether the scope covers a namespace, or everything that a pattern covers. A null scope covers all namespaces. */

@@ -147,7 +147,8 @@ describe('documents', () => {
 
   test('list every resource and method of the client', () => {
     const rows = textOf('docs/guides/client.md').split('\n');
-    const resources = [...textOf('lib/client/create-client.ts').matchAll(/^ {2}readonly (\w+): (\w+);$/gm)];
+    const classes = textOf('lib/client/core-client.ts') + textOf('lib/client/create-client.ts');
+    const resources = [...classes.matchAll(/^ {2}readonly (\w+): (\w+);$/gm)];
     const sources = declaredIn('lib/client/resources/', /^export class (\w+ [^]*?)^}/gm);
     for (const [, name, type] of resources) {
       const source = sources.find((text) => text.startsWith(`${type} `)) ?? '';

@@ -2,7 +2,7 @@
  * Which namespaces a prefix covers by whole segments: `teams/a` covers `teams/a` and `teams/a/b`, but not `teams/ab`. Namespaces are ASCII,
  * so JavaScript and SQLite order them in the same way.
  */
-import { isWithin } from '../../lib/contract/names.ts';
+import { isWithin } from '../../lib/contract/hierarchy.ts';
 import type { Scope } from './types.ts';
 import { covers } from '../../lib/contract/scope.ts';
 

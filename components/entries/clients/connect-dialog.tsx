@@ -2,8 +2,7 @@
 
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { Copy } from 'lucide-react';
-import type { ReactElement } from 'react';
-import { useRef, useState } from 'react';
+import { type ReactElement, useRef, useState } from 'react';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 import { useIdempotent } from '../../shell/writes/use-idempotent.ts';
 import { keys } from '../../shell/queries/keys.ts';
@@ -23,6 +22,7 @@ import { Tabs } from '../../ui/tabs.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
 import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
 import { useMayAct } from '../../shell/permissions.ts';
+import { fullClient } from '../../../lib/client/create-client.ts';
 
 const TAB_LABELS = {
   run: 'confman run',
@@ -68,7 +68,10 @@ export function ConnectDialog({
       const { data } = await idempotent([namespace, reveals], async (options) => {
         // A retry needs the same name.
         const name = `${namespace.replaceAll('/', '-').slice(-40)}-${options.idempotencyKey.slice(0, 8)}`;
-        return client.keys.create({ name, role: 'viewer', scope: [namespace], ...(reveals === true ? { reveal: true } : {}) }, options);
+        return fullClient(client).keys.create(
+          { name, role: 'viewer', scope: [namespace], ...(reveals === true ? { reveal: true } : {}) },
+          options,
+        );
       });
       void showAcknowledged(queries, keys.apiKeys());
       if (data.secret === null)

@@ -1,12 +1,11 @@
 'use client';
 
-import type { KeyboardEvent, ReactElement, SubmitEvent } from 'react';
-import { useRef } from 'react';
+import { type KeyboardEvent, type ReactElement, type SubmitEvent, useRef } from 'react';
 import type { Entry, EntryType } from '../../../lib/contract/model.ts';
 import { formatNumber, pluralize } from '../../ui/format.ts';
 import { Ago } from '../../ui/time.tsx';
 import { ChangesIn } from '../../policies/environment.tsx';
-import { Secret } from '../../policies/secret-masking.tsx';
+import { Secret } from '../../policies/secret.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../../ui/dialog.tsx';
 import { Kbd } from '../../ui/kbd.tsx';

@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import { appliedOn } from '../../shell/live/cluster-summary.ts';
 import type { Seen } from './changed-since.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
@@ -11,7 +10,7 @@ import { Button } from '../../ui/button.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { parseToken } from '../../../lib/contract/token.ts';
 import { useLive } from '../../shell/live/live-provider.tsx';
-import { Secret } from '../../policies/secret-masking.tsx';
+import { Secret } from '../../policies/secret.tsx';
 import { DiffView } from '../../ui/editor/diff-view.tsx';
 import { TYPE_LABELS } from '../strings.ts';
 

@@ -1,8 +1,7 @@
 'use client';
 
 import { useQuery } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { useEffect, useRef, useState } from 'react';
+import { type ReactElement, Suspense, useEffect, useRef, useState } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { useEnvironment } from '../../policies/environment.tsx';
 import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
@@ -13,8 +12,10 @@ import type { Revision } from '../../../lib/contract/model.ts';
 import { Restore } from './restore-dialog.tsx';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import { PurgedNotice, PurgedTag } from '../../restricted/purged.tsx';
-import { InfoDialog } from '../../ui/info-dialog.tsx';
+import { lazyPart } from '../../ui/lazy-part.ts';
 import { revisionQuery } from '../../audit/queries.ts';
+
+const InfoDialog = lazyPart(async () => (await import('../../ui/info-dialog.tsx')).InfoDialog);
 
 /** Last value of a deleted key. It is read when its row becomes visible. */
 export function LastValue({ deletion }: { readonly deletion: Revision }): ReactElement {
@@ -42,9 +43,11 @@ export function RestoreLast({ deletion, onClose }: { readonly deletion: Revision
   const { data, error } = useLast(deletion, true);
   if (error !== null)
     return (
-      <InfoDialog onClose={onClose} title={`Restore ${deletion.key}`}>
-        {isConfmanError(error, 'revision-purged') ? <PurgedNotice revision={deletion.revision - 1} /> : error.message}
-      </InfoDialog>
+      <Suspense>
+        <InfoDialog onClose={onClose} title={`Restore ${deletion.key}`}>
+          {isConfmanError(error, 'revision-purged') ? <PurgedNotice revision={deletion.revision - 1} /> : error.message}
+        </InfoDialog>
+      </Suspense>
     );
   return data === undefined ? null : <Restore newest={deletion} chosen={data.data} onClose={onClose} onRestored={() => undefined} />;
 }

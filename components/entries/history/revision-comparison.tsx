@@ -4,7 +4,7 @@ import { ArrowRight, Eraser, RotateCcw } from 'lucide-react';
 import type { ReactElement } from 'react';
 import type { Revision } from '../../../lib/contract/model.ts';
 import { MaskedDiff } from '../../policies/masked-diff.tsx';
-import { Secret } from '../../policies/secret-masking.tsx';
+import { Secret } from '../../policies/secret.tsx';
 import { DiffView } from '../../ui/editor/diff-view.tsx';
 import { Button } from '../../ui/button.tsx';
 import { NativeSelect } from '../../ui/field.tsx';

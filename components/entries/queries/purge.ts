@@ -1,6 +1,7 @@
 /** Removes purged values from the query cache. */
 import type { Query, QueryClient } from '@tanstack/react-query';
 import type { Reader } from '../../shell/queries/reader.ts';
+import { fullClient } from '../../../lib/client/create-client.ts';
 
 const POLL_MS = 1000;
 
@@ -29,10 +30,12 @@ export async function followPurge(queries: QueryClient, { client }: Reader): Pro
     await new Promise((resolve) => {
       setTimeout(resolve, POLL_MS);
     });
-    isPurging = await client.cluster.encryption().then(
-      ({ data }) => data.phase === 'purging',
-      () => false,
-    );
+    isPurging = await fullClient(client)
+      .cluster.encryption()
+      .then(
+        ({ data }) => data.phase === 'purging',
+        () => false,
+      );
   }
   dropPurged(queries);
 }

@@ -1,10 +1,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Edit } from '../../../lib/changes/edit.ts';
-import { batchesOf, undoEdits } from '../../../lib/changes/edit.ts';
+import { batchesOf, undoEdits } from '../../../lib/changes/edit-batches.ts';
 import { operationOf } from '../../../lib/changes/operation.ts';
-import type { Excerpt } from './excerpt.ts';
-import { excerptsOf } from './excerpt.ts';
+import { type Excerpt, excerptsOf } from './excerpt.ts';
 
 const added = (namespace: string, key: string): Edit => ({ namespace, key, before: null, after: { value: 'v', type: 'text' } });
 

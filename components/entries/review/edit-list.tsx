@@ -1,8 +1,7 @@
 'use client';
 
 import { Eye } from 'lucide-react';
-import type { ReactElement, ReactNode } from 'react';
-import { useMemo, useState } from 'react';
+import { type ReactElement, type ReactNode, useMemo, useState } from 'react';
 import { ChangesIn } from '../../policies/environment.tsx';
 import { formatNumber } from '../../ui/format.ts';
 import { BlankValue } from '../plain-value.tsx';
@@ -13,12 +12,12 @@ import { Badge } from '../../ui/badge.tsx';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { Notice } from '../../ui/notice.tsx';
-import { type Content, type Edit, type EditBatch, byNamespace, changesNothing } from '../../../lib/changes/edit.ts';
+import { type Content, type Edit, type EditBatch, changesNothing } from '../../../lib/changes/edit.ts';
+import { byNamespace } from '../../../lib/changes/edit-batches.ts';
 import type { ShownEdit } from '../../inheritance/resolve-edits.ts';
 import type { Resolution } from '../../inheritance/use-resolution.ts';
 import { TYPE_LABELS } from '../strings.ts';
-import type { Excerpt } from './excerpt.ts';
-import { excerptsOf } from './excerpt.ts';
+import { type Excerpt, excerptsOf } from './excerpt.ts';
 import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
 import { PurgedTag } from '../../restricted/purged.tsx';
 

@@ -1,8 +1,8 @@
 import type { Edit } from '../../../lib/changes/edit.ts';
-import type { ConfmanClient } from '../../../lib/client/create-client.ts';
+import type { CoreClient } from '../../../lib/client/core-client.ts';
 
 /** Fetches the restricted values that edits copy. It runs before the first write, so that nothing is saved without the permission. */
-export async function revealEdits({ config }: ConfmanClient, edits: readonly Edit[]): Promise<readonly Edit[]> {
+export async function revealEdits({ config }: CoreClient, edits: readonly Edit[]): Promise<readonly Edit[]> {
   const revealed: Edit[] = [];
   for (const edit of edits) {
     if (edit.after?.restricted !== true) {

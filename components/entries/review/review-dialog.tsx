@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement, ReactNode, SyntheticEvent } from 'react';
-import { useMemo, useRef, useState } from 'react';
+import { type ReactElement, type ReactNode, type SyntheticEvent, useMemo, useRef, useState } from 'react';
 import { OverlapNotice } from './overlap-notice.tsx';
 import { useRolloutOffer } from './use-rollout-offer.tsx';
 import type { RolloutPlan } from '../../../lib/contract/schemas/rollouts.ts';
@@ -16,7 +15,7 @@ import { Notice } from '../../ui/notice.tsx';
 import { TypedName } from '../../ui/typed-name.tsx';
 import { EditList, Effects } from './edit-list.tsx';
 import type { Edit, EditBatch } from '../../../lib/changes/edit.ts';
-import { batchesOf } from '../../../lib/changes/edit.ts';
+import { batchesOf } from '../../../lib/changes/edit-batches.ts';
 import { RolloutNotices, type RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
 import { confirmDeletionLabel } from './strings.ts';
 import { OutageNotice } from '../../shell/writes/outage-notice.tsx';

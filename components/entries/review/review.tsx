@@ -1,13 +1,11 @@
 'use client';
 
 import { useRouter } from 'next/navigation';
-import type { ReactElement } from 'react';
-import { useMemo, useState } from 'react';
-import type { Edit } from '../../../lib/changes/edit.ts';
-import { byNamespace, editId } from '../../../lib/changes/edit.ts';
+import { type ReactElement, useMemo, useState } from 'react';
+import { type Edit, editId } from '../../../lib/changes/edit.ts';
+import { byNamespace } from '../../../lib/changes/edit-batches.ts';
 import { formatNumber, pluralize } from '../../ui/format.ts';
-import type { ReviewChoices, ReviewDialogProps } from './review-dialog.tsx';
-import { ReviewDialog } from './review-dialog.tsx';
+import { type ReviewChoices, type ReviewDialogProps, ReviewDialog } from './review-dialog.tsx';
 import { SaveFailure } from './save-failure.tsx';
 import { paths } from '../../shell/paths.ts';
 import { Button } from '../../ui/button.tsx';
@@ -17,8 +15,7 @@ import { useConsole } from '../../shell/console-provider.tsx';
 import { PoliciesProvider } from '../../policies/policies-provider.tsx';
 import type { Proposal } from './proposal.ts';
 import { toastSaved } from './saved-toast.ts';
-import type { ChangeRun } from './use-change-run.ts';
-import { useChangeRun } from './use-change-run.ts';
+import { type ChangeRun, useChangeRun } from './use-change-run.ts';
 import { useValidation } from './use-validation.ts';
 import { useResolution } from '../../inheritance/use-resolution.ts';
 import { useRolloutPreviews } from '../../rollouts/use-rollout-previews.ts';

@@ -2,7 +2,8 @@
 
 import { useMemo } from 'react';
 import { hasMixedBuilds } from '../../../lib/contract/cluster-health.ts';
-import { type EditBatch, type SavedBatch, byNamespace } from '../../../lib/changes/edit.ts';
+import { type EditBatch, type SavedBatch } from '../../../lib/changes/edit.ts';
+import { byNamespace } from '../../../lib/changes/edit-batches.ts';
 import { type WriteOrder, inWaves } from '../../../lib/changes/write-order.ts';
 import type { Dependency } from '../../../lib/contract/change-requests.ts';
 import type { Resolution } from '../../inheritance/use-resolution.ts';

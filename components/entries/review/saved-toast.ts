@@ -1,5 +1,5 @@
 import type { SavedBatch } from '../../../lib/changes/edit.ts';
-import { undoEdits } from '../../../lib/changes/edit.ts';
+import { undoEdits } from '../../../lib/changes/edit-batches.ts';
 import { pluralize } from '../../ui/format.ts';
 import { toast } from '../../ui/toast.ts';
 import { openReview } from './proposal.ts';

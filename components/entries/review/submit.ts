@@ -1,11 +1,10 @@
 'use client';
 
-import type { QueryClient } from '@tanstack/react-query';
-import { useQueryClient } from '@tanstack/react-query';
+import { type QueryClient, useQueryClient } from '@tanstack/react-query';
 import type { EditBatch, SavedBatch } from '../../../lib/changes/edit.ts';
 import type { ReviewChoices } from './review-dialog.tsx';
 import { useNeedsApproval, useNeedsRollout, usePolicyOf } from '../../policies/environment.tsx';
-import type { ConfmanClient } from '../../../lib/client/create-client.ts';
+import type { CoreClient } from '../../../lib/client/core-client.ts';
 import type { Answer, WriteOptions } from '../../../lib/client/types.ts';
 import type { Dependency } from '../../../lib/contract/change-requests.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
@@ -15,8 +14,7 @@ import { operationOf } from '../../../lib/changes/operation.ts';
 import { openChangeRequest } from '../../../lib/changes/proposal.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { invalidateMatrices } from '../queries/matrix.ts';
-import type { SavedRevision } from '../queries/own-writes.ts';
-import { entryOf } from '../queries/own-writes.ts';
+import { type SavedRevision, entryOf } from '../queries/own-writes.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 import { useIdempotent } from '../../shell/writes/use-idempotent.ts';
@@ -103,7 +101,7 @@ function revisionsOf({ namespace, edits, message }: Submission, data: WriteAnswe
 }
 
 async function write(
-  { config }: ConfmanClient,
+  { config }: CoreClient,
   { namespace, edits, message, confirmed }: Submission,
   options: WriteOptions,
 ): Promise<Answer<WriteAnswer | BatchAnswer>> {

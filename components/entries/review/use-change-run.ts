@@ -2,8 +2,8 @@
 
 import { useQueryClient } from '@tanstack/react-query';
 import { useMemo, useRef, useState } from 'react';
-import type { Edit, SavedBatch } from '../../../lib/changes/edit.ts';
-import { batchesOf, editId, storedOf } from '../../../lib/changes/edit.ts';
+import { type Edit, type SavedBatch, editId, storedOf } from '../../../lib/changes/edit.ts';
+import { batchesOf } from '../../../lib/changes/edit-batches.ts';
 import type { ReviewChoices } from './review-dialog.tsx';
 import type { SaveOutcome } from './save-outcome.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';

@@ -1,8 +1,8 @@
 'use client';
 
 import { useEffect, useMemo, useState } from 'react';
-import type { Edit } from '../../../lib/changes/edit.ts';
-import { byNamespace, editId } from '../../../lib/changes/edit.ts';
+import { type Edit, editId } from '../../../lib/changes/edit.ts';
+import { byNamespace } from '../../../lib/changes/edit-batches.ts';
 import { usePolicies } from '../../policies/environment.tsx';
 import { validateOperations } from '../../../lib/changes/validate-batches.ts';
 import { requiredBy } from '../../../lib/contract/required.ts';

@@ -2,8 +2,7 @@
 
 import { useQueryClient } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
-import type { LucideIcon } from 'lucide-react';
-import { Clipboard, Copy, Eye, EyeOff, Link2, Lock, PencilLine, Pin, Share2, Trash2, Undo2 } from 'lucide-react';
+import { type LucideIcon, Clipboard, Copy, Eye, EyeOff, Link2, Lock, PencilLine, Pin, Share2, Trash2, Undo2 } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { DELETE_LEAD, deleteLabel, deleteTitle } from '../actions/strings.ts';
 import { openReview } from '../review/proposal.ts';
@@ -21,7 +20,7 @@ import { Popup as MenuPopup } from '../../ui/menu-popup.tsx';
 import type { MenuPart } from '../../ui/menu.tsx';
 import type { PopupProps } from '../../ui/on-demand.tsx';
 import { toast } from '../../ui/toast.ts';
-import { isWithin } from '../../../lib/contract/names.ts';
+import { isWithin } from '../../../lib/contract/hierarchy.ts';
 import { isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';

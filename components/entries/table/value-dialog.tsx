@@ -1,12 +1,11 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useRef, useState } from 'react';
+import { type ReactElement, useRef, useState } from 'react';
 import { SchemaHint } from '../editor/schema-hint.tsx';
 import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { editId, storedOf } from '../../../lib/changes/edit.ts';
 import { ChangesIn } from '../../policies/environment.tsx';
-import { Secret } from '../../policies/secret-masking.tsx';
+import { Secret } from '../../policies/secret.tsx';
 import { problemAtLine } from '../review/strings.ts';
 import type { CellEditing, CellValue } from './value-cell.tsx';
 import { CodeEditor } from '../../ui/editor/code-editor.tsx';

@@ -1,6 +1,5 @@
 import type { ClusterStatus, GroupStatus, NodeRow, ReplicaRole, ReplicaRow, Verdict } from '../../../lib/contract/cluster.ts';
-import type { Token } from '../../../lib/contract/token.ts';
-import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
+import { type Token, DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 
 /** Maximum age of a row that still counts as current. */
 const FRESH_MS_MAX = 3000;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { Sample } from './lag-samples.ts';
-import { HISTORY_MS, lagRows, sampleOf, SAMPLES_MAX, seriesOf, withSample } from './lag-samples.ts';
+import { type Sample, HISTORY_MS, sampleOf, SAMPLES_MAX, withSample } from './lag-samples.ts';
+import { lagRows, seriesOf } from './lag-series.ts';
 import { statusOf } from '../testing/status-fixture.ts';
 
 const at = (atMs: number, applied: number, silent: readonly string[] = []): Sample =>

@@ -6,12 +6,10 @@ import { createContext, useContext, useEffect, useEffectEvent, useState, useSync
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import { catchUp } from './catch-up.ts';
 import { useConsole } from '../console-provider.tsx';
-import type { LiveState } from './live-stream.ts';
-import { LiveStream } from './live-stream.ts';
+import { type LiveState, LiveStream } from './live-stream.ts';
 import { useNow } from '../../ui/time.tsx';
 import { summarize } from './cluster-summary.ts';
-import type { Staleness } from './staleness.ts';
-import { stalenessOf } from './staleness.ts';
+import { type Staleness, stalenessOf } from './staleness.ts';
 
 const Context = createContext<LiveStream | null>(null);
 

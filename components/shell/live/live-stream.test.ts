@@ -1,11 +1,10 @@
 import { QueryClient } from '@tanstack/react-query';
 import { expect, test, vi } from 'vitest';
 import type { ConsoleEvent } from '../../../lib/client/console-events.ts';
-import type { ConfmanClient } from '../../../lib/client/create-client.ts';
+import type { CoreClient } from '../../../lib/client/core-client.ts';
 import { keys } from '../queries/keys.ts';
 import { catchUp } from './catch-up.ts';
-import type { LiveHooks, LiveListener } from './live-stream.ts';
-import { LiveStream } from './live-stream.ts';
+import { type LiveHooks, type LiveListener, LiveStream } from './live-stream.ts';
 
 const at = (index: number): string => `0123abcd.89abcdef/5:${index}`;
 const event = (name: string, id: string | null): ConsoleEvent => ({ type: 'event', event: name, id, data: { changes: [] } });
@@ -19,7 +18,7 @@ function tab(said: readonly ConsoleEvent[], signal: AbortSignal) {
       signal.addEventListener('abort', resolve, { once: true });
     });
   }
-  const stream = new LiveStream({ events } as unknown as ConfmanClient, 'tabs-of-a-test', null, 0, hooks);
+  const stream = new LiveStream({ events } as unknown as CoreClient, 'tabs-of-a-test', null, 0, hooks);
   stream.listen(hooks.onEvent);
   return { hooks, stream, ended: stream.run(signal) };
 }

@@ -1,7 +1,6 @@
-import type { Sample } from './lag-samples.ts';
-import { sampleOf, withSample } from './lag-samples.ts';
+import { type Sample, sampleOf, withSample } from './lag-samples.ts';
 import type { ConsoleEvent } from '../../../lib/client/console-events.ts';
-import type { ConfmanClient } from '../../../lib/client/create-client.ts';
+import type { CoreClient } from '../../../lib/client/core-client.ts';
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import { runInElectedTab } from './tab-election.ts';
 
@@ -44,7 +43,7 @@ export class LiveStream {
   #state: LiveState;
   readonly #listeners = new Set<() => void>();
   readonly #hearers = new Set<LiveListener>();
-  readonly #client: ConfmanClient;
+  readonly #client: CoreClient;
   readonly #name: string;
   readonly #hooks: LiveHooks;
   #channel: BroadcastChannel | null = null;
@@ -56,7 +55,7 @@ export class LiveStream {
   /** Whether this tab knows the state from which it receives all changes. */
   #started = false;
 
-  constructor(client: ConfmanClient, name: string, first: ClusterStatus | null, nowMs: number, hooks: LiveHooks) {
+  constructor(client: CoreClient, name: string, first: ClusterStatus | null, nowMs: number, hooks: LiveHooks) {
     this.#client = client;
     this.#name = name;
     this.#hooks = hooks;

@@ -1,4 +1,4 @@
-import type { ConfmanClient } from '../../../lib/client/create-client.ts';
+import type { CoreClient } from '../../../lib/client/core-client.ts';
 import type { ReadOptions } from '../../../lib/client/types.ts';
 
 /**
@@ -6,7 +6,7 @@ import type { ReadOptions } from '../../../lib/client/types.ts';
  * the queries.
  */
 export interface Reader {
-  readonly client: ConfmanClient;
+  readonly client: CoreClient;
   /**
    * Returns the options of one read.
    *

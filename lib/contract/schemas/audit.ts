@@ -1,6 +1,6 @@
 /** Schemas of audit events, and of the events that watchers receive. */
 import * as z from 'zod';
-import { AUDIT_ACTIONS } from '../model.ts';
+import { AUDIT_ACTIONS } from '../audit-actions.ts';
 import { ACTOR_KINDS } from '../names.ts';
 import type * as model from '../model.ts';
 import { EntryType, Time, Version, Restricted } from './common.ts';

@@ -1,7 +1,7 @@
 /** Schemas of access rules, and of the people who sign in. */
 import * as z from 'zod';
 import { Message, Role, SCOPE_PREFIXES_MAX, Time, Version, validated, pageOf, Reveal } from './common.ts';
-import { scopeFault } from '../scope.ts';
+import { scopeFault } from '../names.ts';
 import { ruleNameFault } from '../users.ts';
 
 const CONDITIONS_MAX = 16;

@@ -1,7 +1,7 @@
 /** Schemas of the API's query strings. They convert texts to numbers and booleans, and add defaults for missing parameters. */
 import * as z from 'zod';
 import { REQUEST_STATES } from '../change-requests.ts';
-import { AUDIT_ACTIONS } from '../model.ts';
+import { AUDIT_ACTIONS } from '../audit-actions.ts';
 import { KeyName, LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX, NamespaceName } from './common.ts';
 
 const LIMIT = /^[1-9][0-9]{0,3}$/;

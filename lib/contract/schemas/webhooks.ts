@@ -1,6 +1,6 @@
 /** Schemas of webhooks. */
 import * as z from 'zod';
-import { AUDIT_ACTIONS } from '../model.ts';
+import { AUDIT_ACTIONS } from '../audit-actions.ts';
 import { topicOf, WEBHOOK_FORMATS, WEBHOOK_TOPICS } from '../webhooks.ts';
 import { SCOPE_PREFIXES_MAX, Time, Version } from './common.ts';
 import { ScopePattern } from './people.ts';

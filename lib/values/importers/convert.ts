@@ -1,6 +1,7 @@
 /** Converts the configuration of other systems into entries. */
 import { keyFault, namespaceFault } from '../../contract/names.ts';
-import { ROOT_NAMESPACE, homeOf } from '../../contract/paths.ts';
+import { homeOf } from '../../contract/paths.ts';
+import { ROOT_NAMESPACE } from '../../contract/hierarchy.ts';
 import { decodeText } from '../decode-text.ts';
 import { documentFault, parseDocument, IMPORT_FORMATS } from '../documents.ts';
 import type { ImportFormat } from '../documents.ts';

@@ -1,6 +1,7 @@
 /** Reads entries by path: one entry, or all below a prefix, with the index that Consul's clients wait for. */
 import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
-import { type EntryName, ROOT_NAMESPACE, candidatesOf, namespacesAbove, pathOf } from '../../../lib/contract/paths.ts';
+import { type EntryName, candidatesOf, namespacesAbove, pathOf } from '../../../lib/contract/paths.ts';
+import { ROOT_NAMESPACE } from '../../../lib/contract/hierarchy.ts';
 import { mayIn } from '../../auth/principal.ts';
 import type { AnswerOf, PathAnswer, PathAsk, PathRow, Query } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';

@@ -1,7 +1,7 @@
 /** Reads the entries that the policy of a path covers, for reports on its effect. */
 import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
-import { isWithin } from '../../../lib/contract/names.ts';
-import { ROOT_NAMESPACE, namespacesAbove } from '../../../lib/contract/paths.ts';
+import { isWithin, ROOT_NAMESPACE } from '../../../lib/contract/hierarchy.ts';
+import { namespacesAbove } from '../../../lib/contract/paths.ts';
 import { mayIn } from '../../auth/principal.ts';
 import type { EntryRow } from '../../state/types.ts';
 import type { Call } from '../../services/call.ts';

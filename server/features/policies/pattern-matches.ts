@@ -1,7 +1,7 @@
 /** Finds the stored entries that the patterns of a policy match, and those whose restriction it lifts. */
 import { isDeepStrictEqual } from 'node:util';
 import { isBelow, matchesEntry } from '../../../lib/contract/coverage.ts';
-import { isWithin } from '../../../lib/contract/names.ts';
+import { isWithin } from '../../../lib/contract/hierarchy.ts';
 import type { EntryName } from '../../../lib/contract/paths.ts';
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
 import type { PolicyContent } from '../../../lib/contract/policy.ts';

@@ -1,5 +1,5 @@
 /** Compares two revisions of a policy. */
-import { isWithin } from '../../../lib/contract/names.ts';
+import { isWithin } from '../../../lib/contract/hierarchy.ts';
 import type { PolicyContent } from '../../../lib/contract/policy.ts';
 import { covers } from '../../../lib/contract/scope.ts';
 import { weakenedReview } from '../change-requests/review-policy.ts';

@@ -1,6 +1,6 @@
 /** Checks changes to a policy that concern restricted values. */
 import { isDeepStrictEqual } from 'node:util';
-import { ROOT_NAMESPACE } from '../../../lib/contract/paths.ts';
+import { ROOT_NAMESPACE } from '../../../lib/contract/hierarchy.ts';
 import type { PolicyContent } from '../../../lib/contract/policy.ts';
 import { grantsReveal } from '../../../lib/contract/restricted.ts';
 import { AccessRule } from '../../../lib/contract/schemas/people.ts';

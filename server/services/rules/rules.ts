@@ -15,7 +15,8 @@ import {
   schemasOfKey,
 } from '../../../lib/contract/policy.ts';
 import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
-import { ROOT_NAMESPACE, namespacesAbove } from '../../../lib/contract/paths.ts';
+import { namespacesAbove } from '../../../lib/contract/paths.ts';
+import { ROOT_NAMESPACE } from '../../../lib/contract/hierarchy.ts';
 import type { Engine } from '../../engine/types.ts';
 import { ClientGone, ServiceError } from '../errors.ts';
 import { stoppingError } from '../routing/read-errors.ts';

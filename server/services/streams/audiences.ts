@@ -1,5 +1,5 @@
 /** Streams by what they watch. Those with equal filters form one audience, so a change is matched and encoded once for all of them. */
-import { isWithin } from '../../../lib/contract/names.ts';
+import { isWithin } from '../../../lib/contract/hierarchy.ts';
 import { covers, enclosingScope } from '../../../lib/contract/scope.ts';
 import type { WatchChange } from '../../state/watch-types.ts';
 import type { FeedQuery } from './change-feed.ts';

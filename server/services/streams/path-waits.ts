@@ -2,7 +2,8 @@
  * Waits for changes below a path. The node's dispatcher reads the changes, and those waits are woken whose paths a change touches. A write
  * causes no other read, and costs the same for one wait as for ten thousand.
  */
-import { ROOT_NAMESPACE, pathOf } from '../../../lib/contract/paths.ts';
+import { pathOf } from '../../../lib/contract/paths.ts';
+import { ROOT_NAMESPACE } from '../../../lib/contract/hierarchy.ts';
 import type { WatchChange } from '../../state/watch-types.ts';
 import { ServiceError } from '../errors.ts';
 import type { Dispatcher, Round } from './dispatcher.ts';

@@ -1,6 +1,6 @@
 /** Readers that follow namespaces on this node: by their open streams and their own reports. Kept in memory, never in the log. */
-import { isWithin } from '../../../lib/contract/names.ts';
-import { ROOT_NAMESPACE, candidatesOf, pathOf, rangeWithin } from '../../../lib/contract/paths.ts';
+import { isWithin, ROOT_NAMESPACE } from '../../../lib/contract/hierarchy.ts';
+import { candidatesOf, pathOf, rangeWithin } from '../../../lib/contract/paths.ts';
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
 import { formatToken, mergeTokens, parseToken, TokenError } from '../../../lib/contract/token.ts';
 import type { Token } from '../../../lib/contract/token.ts';

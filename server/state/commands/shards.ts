@@ -1,5 +1,6 @@
 /** Commands about groups, routes and moves. */
-import { AUDIT_ACTIONS, ENTRY_TYPES } from '../../../lib/contract/model.ts';
+import { ENTRY_TYPES } from '../../../lib/contract/model.ts';
+import { AUDIT_ACTIONS } from '../../../lib/contract/audit-actions.ts';
 import type { ArchivedEvent } from '../../shards/archive.ts';
 import type { Cell, ImportRow, MoveCursor, NamespaceImport, RecordImport, RevisionImport, TableRowImport } from '../../shards/import.ts';
 import { applyArchive } from '../apply/archive.ts';

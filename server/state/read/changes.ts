@@ -8,7 +8,7 @@
 import { asc, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import type { AuditAction, LogPosition } from '../../../lib/contract/model.ts';
-import { isWithin } from '../../../lib/contract/names.ts';
+import { isWithin } from '../../../lib/contract/hierarchy.ts';
 import { inScope } from '../access.ts';
 import { AUDIT_ORDINALS, audit } from '../schema.ts';
 import type { AnswerOf, Query } from '../types.ts';

@@ -4,7 +4,8 @@
  * there must never see the number fall.
  */
 import { and, asc, eq, sql } from 'drizzle-orm';
-import { ROOT_NAMESPACE, namespacesAbove, rangeWithin } from '../../../lib/contract/paths.ts';
+import { namespacesAbove, rangeWithin } from '../../../lib/contract/paths.ts';
+import { ROOT_NAMESPACE } from '../../../lib/contract/hierarchy.ts';
 import { inScope } from '../access.ts';
 import type { Connection } from '../database.ts';
 import { DirectSelect, namesOf } from '../direct-statements.ts';

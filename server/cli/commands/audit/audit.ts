@@ -1,4 +1,4 @@
-import { AUDIT_ACTIONS } from '../../../../lib/contract/model.ts';
+import { AUDIT_ACTIONS } from '../../../../lib/contract/audit-actions.ts';
 import { flagOption, keyArgument, namespaceArgument, textOption } from '../../arguments.ts';
 import { UsageError } from '../../exit.ts';
 import { printList } from '../../print-list.ts';

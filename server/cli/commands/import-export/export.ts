@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { isWithin } from '../../../../lib/contract/names.ts';
+import { isWithin } from '../../../../lib/contract/hierarchy.ts';
 import { flagOption, namespaceArgument, refuseOptions, textOption } from '../../arguments.ts';
 import { EXIT, UsageError } from '../../exit.ts';
 import { print } from '../../print.ts';

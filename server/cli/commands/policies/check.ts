@@ -1,4 +1,4 @@
-import { isWithin } from '../../../../lib/contract/names.ts';
+import { isWithin } from '../../../../lib/contract/hierarchy.ts';
 import type { PolicyOf } from '../../../../lib/contract/policy.ts';
 import { missingKeys } from '../../../../lib/contract/required.ts';
 import type { SchemaCheck } from '../../../../lib/contract/schemas/policies.ts';
