@@ -50,11 +50,14 @@ test(
       // The same browser, at the node that is behind: its very first paint says so.
       const { url } = cluster.node(follower);
       const paint = async (): Promise<string> => (await page.context().request.get(`${url}${paths.entry(namespace, 'limit')}`)).text();
-      await expect.poll(paint).toContain(`waiting for ${version}`);
+      // The browser may have seen later versions too, such as those that a background job writes.
+      const awaited = (text: string): number => Number(/waiting for \d+:(\d+)/.exec(text)?.[1] ?? 0);
+      const saved = Number(version.split(':')[1]);
+      await expect.poll(async () => awaited(await paint())).toBeGreaterThanOrEqual(saved);
       await entry.open(namespace, 'limit', url);
       await expect(entry.waiting).toHaveText(new RegExp(`^${follower} is \\d+ changes? behind$`));
       await page.getByText('Versions', { exact: true }).click();
-      await expect(page.getByText(`waiting for ${version}`)).toBeVisible();
+      expect(awaited(await page.getByText(/waiting for \d/).innerText())).toBeGreaterThanOrEqual(saved);
       await expect(entry.editor).toHaveCount(0);
       await page.reload();
       await expect(entry.waiting).toBeVisible();

@@ -39,7 +39,7 @@ export async function publishAndRevert(author: RequestPage, approver: RequestPag
   await service.review.click();
   await service.dialog.getByRole('textbox').fill('Larger pool');
   await author.button('Propose').click();
-  await expect(author.main).toContainText('Needs 1 approval.');
+  await expect(author.main).toContainText(/Needs 1 approval( from shop)?\./);
   await expect(author.main).toContainText('another user has to approve it');
   await expect(author.button('Approve').or(author.button('Publish'))).toHaveCount(0);
 
