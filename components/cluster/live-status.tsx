@@ -83,8 +83,7 @@ export function NodeVersion(): ReactElement {
   const status = useKnownStatus();
   const node = status === null ? null : summarize(status).served;
   const stale = useStaleness();
-  const version =
-    status?.groups.length === 1 ? `version ${node?.term ?? '?'}:${node?.appliedIndex ?? '?'}` : `${status?.groups.length} groups`;
+  const version = `version ${node?.term ?? '?'}:${node?.appliedIndex ?? '?'}${status?.groups.length === 1 ? '' : ' in the default group'}`;
   return (
     <footer className="tnum flex h-8 shrink-0 items-center border-t bg-surface px-4 text-2xs text-ink-faint [body:has([data-version])_&]:hidden">
       {stale && `${stale.node} ${stale.cause} · `}

@@ -60,7 +60,7 @@ export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; rea
           one.conflicts.map((name) => <Conflict key={`${one.path} ${name}`} edited={one} name={name} drafts={drafts} />),
         )}
         {previews.map((one) => one.error && <Refusal key={one.edited.path} path={one.edited.path} message={one.error.message} />)}
-        {errors.length === 0 ? null : <Notice look="bad" live="polite" title={errors.join(' ')} />}
+        {errors.length === 0 ? null : <Notice look={error === null ? 'warn' : 'bad'} live="polite" title={errors.join(' ')} />}
         {findings.length === 0 ? null : (
           <Notice look="warn" live="polite" title="Check this before saving">
             <ul className="list-inside list-disc break-words">

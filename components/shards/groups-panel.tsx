@@ -110,7 +110,7 @@ function Retire({
   const why = whyKept(group, registry);
   if (why !== null) return <span className="text-xs whitespace-nowrap text-ink-faint">{why}</span>;
   return (
-    <Button size="sm" look="danger" aria-label={`Retire ${group.id}`} onClick={() => onRetire(group.id)}>
+    <Button size="sm" aria-label={`Retire ${group.id}`} onClick={() => onRetire(group.id)}>
       Retire
     </Button>
   );

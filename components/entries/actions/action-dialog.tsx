@@ -96,7 +96,7 @@ function Import({ namespace, onClose }: Props): ReactElement {
   return (
     <Review
       edits={edits}
-      title="Import entries"
+      title="Import keys"
       split
       lead={`Into ${namespace}.`}
       submit={`Import ${pluralize(edits.length, 'key', 'keys')}`}

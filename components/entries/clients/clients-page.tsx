@@ -31,6 +31,7 @@ import { readersQuery } from './queries.ts';
 import { useClients } from './clients-link.tsx';
 import { PathHeader } from '../path-header.tsx';
 import { CLIENT_STATE_LABELS } from './strings.ts';
+import { bareVersion } from '../../shell/reads/freshness-badge.tsx';
 import { VersionLine } from '../version-line.tsx';
 
 const TONES = { has: 'ok', told: 'neutral', behind: 'warn', stalled: 'bad', waiting: 'accent', held: 'warn', fallback: 'bad' } as const;
@@ -153,7 +154,7 @@ function ClientRow({ row, candidate, unavailable }: ClientRowProps): ReactElemen
           ? `Revision ${formatNumber(revision)}`
           : has === null
             ? 'Unknown'
-            : `Version ${formatBareToken(parseToken(has))}`}
+            : `Version ${bareVersion(formatBareToken(parseToken(has)))}`}
         {candidate === undefined ? null : ` with the changes of ${candidate}`}
       </Td>
       <Td>{since === null ? null : <Ago time={since} />}</Td>

@@ -32,7 +32,7 @@ export function ExportDialog({ namespace, count, pending, error, onSubmit, onClo
   const [format, setFormat] = useState<TransferFormat>('yaml');
   return (
     <FormDialog
-      title="Export entries"
+      title="Export keys"
       description={`${pluralize(count, 'key', 'keys')} from ${namespace}, with values and types.${isLinked ? ' Inherited values are left out.' : ''}`}
       initialFocus={first}
       layout="flex flex-col gap-3"

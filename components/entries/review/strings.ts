@@ -3,7 +3,7 @@ import { formatNumber } from '../../ui/format.ts';
 export const DELETED_SINCE = 'This key has been deleted since.';
 
 export function confirmDeletionLabel(namespace: string): string {
-  return `Deletions in ${namespace} are protected. Type its name to confirm`;
+  return `The namespace ${namespace} is protected. Type its name to confirm`;
 }
 
 export function problemAtLine(line: number, message: string): string {

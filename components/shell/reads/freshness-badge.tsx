@@ -18,12 +18,10 @@ const NOTICED_MS = 100;
 
 const load = () => import('./freshness-popup.tsx');
 
-/** Removes the registry's part from a version. It says how the request was routed, and not how new the data is. */
-function bareVersion(version: string): string {
-  return version
-    .split(',')
-    .filter((element) => !element.startsWith(`${REGISTRY_GROUP}=`))
-    .join(', ');
+/** The first two groups of a version, without the registry's part, which says how the request was routed, and not how new the data is. */
+export function bareVersion(version: string): string {
+  const groups = version.split(',').filter((element) => !element.startsWith(`${REGISTRY_GROUP}=`));
+  return groups.slice(0, 2).join(', ') + (groups.length > 2 ? ', …' : '');
 }
 
 function warningOf({ node, cause, ageMs }: Staleness, { replicas }: ShownMeta): string {
@@ -33,8 +31,7 @@ function warningOf({ node, cause, ageMs }: Staleness, { replicas }: ShownMeta): 
 
 /** Returns which version a response has, or whether it has the user's change. */
 function versionTexts({ replicas, version }: ShownMeta, own: OwnChange | null, isAdded: boolean): readonly string[] {
-  if (own === null)
-    return [replicas.length > 1 || version === null ? pluralize(replicas.length, 'group', 'groups') : `Version ${bareVersion(version)}`];
+  if (own === null) return [version === null ? pluralize(replicas.length, 'group', 'groups') : `Version ${bareVersion(version)}`];
   if (!own.included && !isAdded) return [`Does not include your change ${own.version} yet`];
   return [
     `Includes your change ${own.version}`,

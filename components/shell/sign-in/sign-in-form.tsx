@@ -9,13 +9,15 @@ import { useHydrated } from '../../ui/use-hydrated.ts';
 export interface SignInFormProps {
   /** Reference to the field, so that the parent can set the focus. */
   readonly field: RefObject<HTMLInputElement | null>;
+  /** Whether the page offers no other way to sign in. */
+  readonly isOnly?: boolean;
   readonly pending: boolean;
   /** Why the last attempt failed; null if there was none. */
   readonly error: string | null;
   readonly onSubmit: (key: string) => void;
 }
 
-export function SignInForm({ field, pending, error, onSubmit }: SignInFormProps): ReactElement {
+export function SignInForm({ field, isOnly = true, pending, error, onSubmit }: SignInFormProps): ReactElement {
   const [empty, setEmpty] = useState(false);
   // Before hydration, the browser would submit the form itself, which does not sign in.
   const hydrated = useHydrated();
@@ -46,7 +48,7 @@ export function SignInForm({ field, pending, error, onSubmit }: SignInFormProps)
           />
         )}
       </Field>
-      <Button type="submit" look="primary" size="lg" disabled={!hydrated || pending}>
+      <Button type="submit" look={isOnly ? 'primary' : 'plain'} size="lg" disabled={!hydrated || pending}>
         {pending ? 'Signing in' : 'Sign in'}
       </Button>
     </form>

@@ -43,7 +43,13 @@ export function SignIn({ next, provider, passwords, keys, problem }: SignInProps
   }, [link]);
   useFocusAtStart(provider === null ? (passwords ? username : field) : button);
   const form = (
-    <SignInForm field={field} pending={pending || byLink.pending} error={error ?? byLink.error} onSubmit={(key) => void signIn(key)} />
+    <SignInForm
+      isOnly={provider === null && !passwords}
+      field={field}
+      pending={pending || byLink.pending}
+      error={error ?? byLink.error}
+      onSubmit={(key) => void signIn(key)}
+    />
   );
   if (provider === null && !passwords) return form;
   const start = `/api/v1/session/start?return=${encodeURIComponent(next)}`;
