@@ -47,8 +47,8 @@ interface GridProps {
 }
 
 /** The rules in force for the path and each environment. Approval and rollouts are switched here. */
-export function RulesGrid({ environments, ...props }: GridProps): ReactElement {
-  const { path, drafts } = props;
+export function RulesGrid(props: GridProps): ReactElement {
+  const { path, environments, drafts } = props;
   const namespaces = [path, ...environments];
   const columns = COLUMNS.filter(
     (column) => column === 'Approval' || column === 'Rollout' || namespaces.some((one) => RULES[column](one, drafts.policyOf).length > 0),
@@ -89,14 +89,14 @@ export function RulesGrid({ environments, ...props }: GridProps): ReactElement {
   );
 }
 
-type CellProps = Omit<GridProps, 'environments'> & { readonly namespace: string; readonly column: Column };
+type CellProps = GridProps & { readonly namespace: string; readonly column: Column };
 
 function RuleCell(props: CellProps): ReactElement {
-  const { path, namespace, column, drafts } = props;
+  const { path, environments, namespace, column, drafts } = props;
   const rules = RULES[column](namespace, drafts.policyOf);
   const isUnsaved = JSON.stringify(rules) !== JSON.stringify(RULES[column](namespace, drafts.storedOf));
-  const exempt =
-    namespace === path && column === 'Approval' ? rules.flatMap(({ from }) => drafts.policyOf(from)?.review?.except ?? []) : [];
+  const isSummary = namespace === path && rules.length > 0;
+  const exempt = isSummary ? environments.filter((one) => RULES[column](one, drafts.policyOf).length === 0).map(leafOf) : [];
   return (
     <Td className="py-1.5">
       <div className="flex items-start gap-2 text-xs leading-6">

@@ -57,6 +57,7 @@ test(
       await entry.open(namespace, 'limit', url);
       await expect(entry.waiting).toHaveText(new RegExp(`^${follower} is \\d+ changes? behind$`));
       await page.getByText('Versions', { exact: true }).click();
+      await expect(page.getByText(/waiting for \d/)).toBeVisible();
       expect(awaited(await page.getByText(/waiting for \d/).innerText())).toBeGreaterThanOrEqual(saved);
       await expect(entry.editor).toHaveCount(0);
       await page.reload();

@@ -154,7 +154,7 @@ function ClientRow({ row, candidate, unavailable }: ClientRowProps): ReactElemen
           ? `Revision ${formatNumber(revision)}`
           : has === null
             ? 'Unknown'
-            : `Version ${bareVersion(formatBareToken(parseToken(has)))}`}
+            : `Version ${bareVersion(formatBareToken(parseToken(has)), Infinity)}`}
         {candidate === undefined ? null : ` with the changes of ${candidate}`}
       </Td>
       <Td>{since === null ? null : <Ago time={since} />}</Td>

@@ -18,10 +18,10 @@ const NOTICED_MS = 100;
 
 const load = () => import('./freshness-popup.tsx');
 
-/** The first two groups of a version, without the registry's part, which says how the request was routed, and not how new the data is. */
-export function bareVersion(version: string): string {
+/** The first groups of a version, without the registry's part, which says how the request was routed, and not how new the data is. */
+export function bareVersion(version: string, groupsMax = 2): string {
   const groups = version.split(',').filter((element) => !element.startsWith(`${REGISTRY_GROUP}=`));
-  return groups.slice(0, 2).join(', ') + (groups.length > 2 ? ', …' : '');
+  return groups.slice(0, groupsMax).join(', ') + (groups.length > groupsMax ? ', …' : '');
 }
 
 function warningOf({ node, cause, ageMs }: Staleness, { replicas }: ShownMeta): string {

@@ -74,7 +74,7 @@ export function quorumNotReached(engine: Engine, group: string): ServiceError {
   const what = leader === null ? 'no leader was known' : `the leader ${leader} did not confirm it`;
   const detail = engine.hasOneGroup
     ? 'a linearizable read needs the store that keeps the log: it gave no reliable answer in time'
-    : `no majority of the nodes has responded; try again later (a linearizable read of ${group} needs a quorum: ${what} in time)`;
+    : `this node could not reach a majority; try again later (a linearizable read of ${group} needs a quorum: ${what} in time)`;
   return new ServiceError('read-index-timeout', detail, {
     leader,
     node: engine.nodeId,
