@@ -22,13 +22,17 @@ export async function expectDialogFits(page: Page): Promise<void> {
   const original = page.viewportSize();
   const diff = dialog.locator(DIFF).first();
   const hasDiff = (await diff.count()) > 0;
+  const isPreview = (await dialog.locator('fieldset [data-autofocus]').count()) > 0;
   for (const size of SMALL_VIEWPORTS) {
     await page.setViewportSize(size);
     const at = `at ${size.width}×${size.height}`;
     await expect(dialog, `the dialog ${at}`).toBeInViewport(WHOLE);
     for (const button of await dialog.locator('footer button, button.bg-accent').all())
       await expect(button, `a button ${at}`).toBeInViewport(WHOLE);
-    if (hasDiff) await expect(diff, `the diff ${at}`).toBeInViewport(WHOLE);
+    if (!hasDiff) continue;
+    // On a phone, the preview of a form such as an import is below its fields.
+    if (isPreview && size.width < size.height) await diff.evaluate((row) => row.scrollIntoView({ block: 'center' }));
+    await expect(diff, `the diff ${at}`).toBeInViewport(WHOLE);
   }
   if (original !== null) await page.setViewportSize(original);
 }

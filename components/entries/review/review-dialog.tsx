@@ -217,15 +217,12 @@ function ReviewBody({
       // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- a long diff must scroll by keyboard too
       tabIndex={0}
       className={cx(
-        'scroll-thin relative grid min-h-0 flex-1 grid-cols-1 gap-4 overflow-auto p-4 -outline-offset-2 max-sm:auto-rows-max',
+        'scroll-thin relative grid min-h-0 flex-1 grid-cols-1 gap-4 overflow-auto p-4 -outline-offset-2',
         split && 'lg:grid-cols-2',
       )}
     >
       {source === undefined ? null : (
-        <fieldset
-          disabled={locked}
-          className={cx('-m-1 flex min-w-0 flex-col gap-3 p-1', groups.length > 0 && 'max-sm:max-h-[30dvh] max-sm:overflow-auto')}
-        >
+        <fieldset disabled={locked} className="flex min-w-0 flex-col gap-3">
           {source}
         </fieldset>
       )}
