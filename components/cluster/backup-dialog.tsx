@@ -84,7 +84,7 @@ function State({ state }: { readonly state: BackingUp['state'] }): ReactElement 
     case 'done':
       return (
         <>
-          <Notice look="ok" live="polite" title={state.version === null ? 'Downloaded' : `Downloaded, as of ${state.version}`}>
+          <Notice look="ok" live="polite" title={state.version === null ? 'Downloaded' : `Downloaded, as of version ${state.version}`}>
             <span className="font-mono text-xs break-all">{state.name}</span>, {bytesText(state.bytes)}
           </Notice>
           {state.keysAtRisk.length === 0 ? null : (

@@ -193,7 +193,7 @@ function renameTexts(from: string, to: string): Record<'title' | 'lead' | 'messa
 function duplicateTexts(from: string, to: string, isLinked: boolean): Record<'title' | 'lead' | 'message' | 'submit' | 'done', string> {
   return {
     title: `Duplicate ${from}`,
-    lead: `Copies every key into a new namespace.${isLinked ? ' The copy inherits nothing.' : ''}`,
+    lead: `Copies its own keys into a new namespace.${isLinked ? ' The copy inherits nothing.' : ''}`,
     message: `Duplicated from ${from}`,
     submit: 'Duplicate',
     done: `${to} created`,

@@ -85,13 +85,10 @@ export const RolloutControl = z
       minLength: 1,
       maxLength: MESSAGE_CHARS_MAX,
     }).optional(),
-    immediate: z
-      .boolean()
-      .optional()
-      .meta({
-        description:
-          'All instances return at once, regardless of `maxUnavailable`, except to a held write. Also for a rollback that is under way',
-      }),
+    immediate: z.boolean().optional().meta({
+      description:
+        'All instances return at once, regardless of `maxUnavailable`, except to a held write. Also for a rollback that is under way',
+    }),
   })
   .refine(({ action, immediate }) => action === 'rollback' || immediate === undefined, 'only rollback takes immediate')
   .refine(({ action, emergency }) => action === 'advance' || emergency === undefined, 'only advance takes emergency')
