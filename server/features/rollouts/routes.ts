@@ -37,7 +37,7 @@ export const rolloutRoutes = [
     right: 'write',
     summary: 'Pause, resume, advance or roll back a rollout',
     description:
-      'Needs no approval. `resume` repeats the current stage, and `advance` ends its bake time. An `immediate` rollback waits only for held writes.',
+      'Needs no approval. `resume` repeats the current stage, and `advance` ends its bake time. An `immediate` rollback may wait for paced writes.',
     body: RolloutControl,
     run: controlRollout,
   }),
