@@ -72,6 +72,19 @@ test('every policy on the path has to be satisfied, unless it exempts the namesp
   expect(await prod.act('ann', '1/publish')).toBe('published');
 });
 
+test.each([
+  [1, 2],
+  [2, 1],
+])('the status names only the stricter of nested rules for %i and %i approvals', async (outer, inner) => {
+  const top = await reviewed({ review: { approvals: outer } });
+  const prod = top.below('prod');
+  await prod.setPolicy({ review: { approvals: inner } });
+  await prod.propose('ann');
+  expect((await prod.show()).status).toBe('Needs 2 approvals.');
+  await prod.approve('bob');
+  expect((await prod.show()).status).toBe('Needs 1 more approval.');
+});
+
 test('a request for changes blocks, also across closing, until an administrator dismisses it', async () => {
   const n = await reviewed();
   await n.propose('ann');
