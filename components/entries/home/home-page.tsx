@@ -94,7 +94,8 @@ export function ConfigHome({ attention, offer, Activity }: ConfigHomeProps): Rea
 function ChangeLine({ change: { namespace, event, entries } }: { readonly change: LatestChange }): ReactElement {
   const number = /^(?:request|rollout)\./.test(event.action) ? Number.parseInt(event.message.slice(1), 10) : null;
   const request = useOpenRequests().find((one) => one.namespace === namespace && one.number === number);
-  const change = event.key === null ? paths.namespace(namespace) : paths.change(namespace, event.version);
+  const page = event.action === 'policy.weakened' ? paths.settings(namespace) : paths.namespace(namespace);
+  const change = event.key === null ? page : paths.change(namespace, event.version);
   const mayOpen = useMay('editor', namespace) || request !== undefined;
   return (
     <li>

@@ -20,9 +20,11 @@ function event(at: number, namespace: string | null, key: string | null, version
   };
 }
 
-test('a namespace changed when any of its entries did, and not with its policy', () => {
+test('a namespace changed when any of its entries did, or its policy was weakened', () => {
   const events = [
-    { ...event(10, 'shop', null), action: 'policy.weakened' as const },
+    { ...event(12, 'pay', null), action: 'policy.weakened' as const },
+    { ...event(11, 'shop', null), action: 'policy.changed' as const },
+    { ...event(10, 'shop', null), action: 'policy.weakened' as const, message: 'Shared with web' },
     event(9, 'shop', 'b', '2:8'),
     event(8, 'shop', 'a', '2:8'),
     event(7, null, 'k1'),
@@ -30,6 +32,7 @@ test('a namespace changed when any of its entries did, and not with its policy',
     event(5, 'shop', 'a'),
   ];
   expect(latestChanges(events).map(({ namespace, entries, event: { key } }) => [namespace, key, entries])).toEqual([
+    ['pay', null, 0],
     ['shop', 'b', 2],
     ['web', null, 0],
   ]);

@@ -4,6 +4,7 @@ import type { AuditEvent } from '../../../lib/contract/model.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { Reader } from '../../shell/queries/reader.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
+import { SHARING_HEADLINE } from '../../../lib/contract/policy-text.ts';
 
 /** Most namespaces in the list. The tree shows all of them. */
 const NAMESPACES = 8;
@@ -26,12 +27,13 @@ export interface LatestChange {
 
 /**
  * Returns the latest change of each namespace, newest first. The time in a namespace's own record would not do, because editing an entry
- * does not change it. Changes of policies are left to the audit log.
+ * does not change it. Changes of policies are left to the audit log, unless they weaken a rule.
  */
 export function latestChanges(events: readonly AuditEvent[]): readonly LatestChange[] {
   const latest = new Map<string, { readonly event: AuditEvent; entries: number }>();
   for (const event of events) {
-    if (event.namespace === null || !isChange(event) || event.action.startsWith('policy.')) continue;
+    const weakens = event.action === 'policy.weakened' && !event.message.startsWith(SHARING_HEADLINE);
+    if (event.namespace === null || !isChange(event) || (event.action.startsWith('policy.') && !weakens)) continue;
     const known = latest.get(event.namespace);
     if (known === undefined) latest.set(event.namespace, { event, entries: event.key === null ? 0 : 1 });
     else if (known.event.version === event.version && event.key !== null) known.entries += 1;
