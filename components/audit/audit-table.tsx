@@ -2,13 +2,14 @@
 
 import { ChevronRight } from 'lucide-react';
 import type { KeyboardEvent, ReactElement, ReactNode } from 'react';
-import { Fragment, useId, useSyncExternalStore } from 'react';
+import { Fragment, useId } from 'react';
 import type { AuditEvent } from '../../lib/contract/model.ts';
 import { Moment } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { cx } from '../ui/cx.ts';
 import { tableStyle } from '../ui/table.tsx';
-import { eventText, actionTone, actorText, targetText } from './describe.ts';
+import { eventText, actionTone, actorText, messageText, targetText } from './describe.ts';
+import { useMinWidth } from '../ui/use-min-width.ts';
 
 export interface AuditTableProps {
   readonly events: readonly AuditEvent[];
@@ -25,31 +26,10 @@ const edges = 'sm:first:pl-6 sm:last:pr-6';
 const head = cx('sticky top-0 z-10 h-8 text-left whitespace-nowrap', tableStyle.head, edges);
 const cell = cx('h-9 truncate', tableStyle.cell, edges);
 
-const WIDE_COLUMNS = 6;
-
-/** Number of columns of the table at each width of the page. It must match the classes of the cells. */
-const WIDTHS = [
-  { query: '(min-width: 64rem)', columns: WIDE_COLUMNS },
-  { query: '(min-width: 48rem)', columns: 4 },
-  { query: '(min-width: 40rem)', columns: 3 },
-] as const;
-
-function watchWidths(changed: () => void): () => void {
-  const queries = WIDTHS.map(({ query }) => matchMedia(query));
-  for (const query of queries) query.addEventListener('change', changed);
-  return () => {
-    for (const query of queries) query.removeEventListener('change', changed);
-  };
-}
-
-/** Returns the number of visible columns. A cell that spans more of them would add empty columns. */
+/** Returns the number of columns that the classes of the cells leave visible. A cell that spans more would add empty columns. */
 function useColumns(grouped: boolean): number {
-  const columnsShown = useSyncExternalStore(
-    watchWidths,
-    () => WIDTHS.find(({ query }) => matchMedia(query).matches)?.columns ?? 2,
-    () => WIDE_COLUMNS,
-  );
-  return columnsShown === WIDE_COLUMNS && grouped ? columnsShown + 1 : columnsShown;
+  const [sm, md, lg] = [useMinWidth('40rem'), useMinWidth('48rem'), useMinWidth('64rem')];
+  return lg ? 6 + Number(grouped) : 2 + Number(sm) + Number(md);
 }
 
 /** Table of audit events. Each row can be opened. Enter opens and closes it, and arrows, Home and End move between rows. */
@@ -161,8 +141,8 @@ function Row({
       <td className={cx(cell, 'tnum text-right text-ink-soft max-lg:hidden')}>
         {event.newRevision === null ? '' : event.oldRevision === null ? event.newRevision : `${event.oldRevision} → ${event.newRevision}`}
       </td>
-      <td id={described} className={cx(cell, 'text-ink-soft max-lg:hidden')} title={event.message}>
-        {event.message}
+      <td id={described} className={cx(cell, 'text-ink-soft max-lg:hidden')} title={messageText(event)}>
+        {messageText(event)}
       </td>
     </tr>
   );

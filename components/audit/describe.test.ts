@@ -7,6 +7,7 @@ import {
   filterText,
   fromFieldTime,
   mergeEvents,
+  messageText,
   namesLike,
   targetText,
   toFieldTime,
@@ -87,6 +88,12 @@ test('turns times of fields into instants and back', () => {
   expect(toFieldTime('2026-03-01T12:00:07.000Z', true)).toBe('2026-03-01T12:00:07');
   expect(fromFieldTime(toFieldTime('2026-03-01T12:00:07.000Z', false), false)).toBe('2026-03-01T12:00:07.000Z');
   expect([fromFieldTime('', true), fromFieldTime('x', true), toFieldTime(undefined, true)]).toEqual([undefined, undefined, '']);
+});
+
+test('a stage is described by its instances, and the message of a user is left alone', () => {
+  const message = '#3: stage 4 of 4: 2 of 2 instances';
+  expect(messageText({ action: 'rollout.stage', message })).toBe('#3: Reached 2 of 2 instances');
+  expect(messageText({ action: 'config.updated', message })).toBe(message);
 });
 
 test('sharing is not called a weakened policy', () => {

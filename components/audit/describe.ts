@@ -96,6 +96,11 @@ export function eventText({ action, message }: Pick<AuditEvent, 'action' | 'mess
   return action === 'policy.weakened' && message.startsWith(SHARING_HEADLINE) ? 'Values shared' : actionText(action);
 }
 
+/** A stored message also counts the stages that added no instance, so the console names only the instances. */
+export function messageText({ action, message }: Pick<AuditEvent, 'action' | 'message'>): string {
+  return action === 'rollout.stage' ? message.replace(/stage \d+ of \d+:/, 'Reached') : message;
+}
+
 /** Returns the colour of an action: amber for removing, green for adding, neutral for all others. */
 export function actionTone(action: string): Tone {
   if (/\.(?:deleted|revoked|removed|purged)$/.test(action)) return 'warn';

@@ -11,7 +11,7 @@ import { paths } from '../shell/paths.ts';
 import { Moment } from '../ui/time.tsx';
 import { Button, buttonStyle } from '../ui/button.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
-import { actorText } from './describe.ts';
+import { actorText, messageText } from './describe.ts';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
 import { PurgedNotice } from '../restricted/purged.tsx';
 import type { AuditFilter } from './filter.ts';
@@ -35,7 +35,7 @@ export function EventDetail({ event, filter, onFilter }: EventDetailProps): Reac
         <dl className="grid min-w-64 flex-1 grid-cols-[auto_1fr] gap-x-4 gap-y-1 text-xs">
           {event.message === '' ? null : (
             <Line term="Message">
-              <span className="text-sm whitespace-pre-wrap">{event.message}</span>
+              <span className="text-sm whitespace-pre-wrap">{messageText(event)}</span>
             </Line>
           )}
           <Line term="Time">

@@ -6,6 +6,7 @@ import type { EntryType } from '../../../lib/contract/model.ts';
 import { cx } from '../cx.ts';
 import { reportMissing } from '../missing-parts.ts';
 import { useNonce } from '../nonce.tsx';
+import { useMinWidth } from '../use-min-width.ts';
 
 export interface DiffViewProps {
   readonly before: string;
@@ -18,22 +19,14 @@ export interface DiffViewProps {
 }
 
 /** Minimum width for two columns. */
-const SIDE_BY_SIDE_PX = 860;
+const SIDE_BY_SIDE = '860px';
 
 /** Compares two texts: side by side if there is enough room, and otherwise in one column. */
 export function DiffView({ before, after, beforeLabel, afterLabel, type, fill = false }: DiffViewProps): ReactElement {
   const nonce = useNonce();
   const place = useRef<HTMLDivElement>(null);
-  const [wide, setWide] = useState(true);
+  const wide = useMinWidth(SIDE_BY_SIDE);
   const [failed, setFailed] = useState(false);
-
-  useEffect(() => {
-    const query = matchMedia(`(min-width: ${SIDE_BY_SIDE_PX}px)`);
-    const adapt = (): void => setWide(query.matches);
-    adapt();
-    query.addEventListener('change', adapt);
-    return () => query.removeEventListener('change', adapt);
-  }, []);
 
   useEffect(() => {
     let gone = false;
