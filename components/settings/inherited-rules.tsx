@@ -7,6 +7,9 @@ import { paths } from '../shell/paths.ts';
 import { pluralize } from '../ui/format.ts';
 import { Link } from '../ui/link.tsx';
 import { planText } from '../policies/strings.ts';
+import { Button } from '../ui/button.tsx';
+import { type FieldName, ON } from './policy-fields.ts';
+import type { PolicyDrafts } from './use-policy-drafts.ts';
 
 const SCHEMA_CHARS_MAX = 200;
 
@@ -21,6 +24,28 @@ export function inheritedRules(path: string, policyOf: PolicyOf): readonly InFor
       const isFrom = (one: InForce<unknown>): boolean => one.from === from;
       return { from, value: { ...binding.find(isFrom)?.value, review: review.find(isFrom)?.value, own, secret, restricted } };
     });
+}
+
+interface RuleProps {
+  readonly path: string;
+  readonly name: FieldName;
+  readonly drafts: PolicyDrafts;
+}
+
+/** Returns the paths above that require approval or a rollout. */
+export function requiredAbove({ path, name, drafts }: RuleProps): readonly string[] {
+  const requires = ({ review, rollout }: PolicyContent): boolean => (name === 'review' ? review !== undefined : rollout?.required === true);
+  return inheritedRules(path, drafts.storedOf).flatMap(({ from, value }) => (requires(value) ? from : []));
+}
+
+/** An inherited rule cannot be switched off, but a path can have its own as well. */
+export function OwnRuleButton({ path, name, drafts }: RuleProps): ReactElement {
+  const isOn = drafts.textOf(path, name) === ON;
+  return (
+    <Button size="sm" className="mt-1" onClick={() => drafts.set(path, name, isOn ? '' : ON)}>
+      {isOn ? 'Remove own rule' : 'Add own rule'}
+    </Button>
+  );
 }
 
 function rowsOf(policy: PolicyContent): readonly (readonly [term: string, lines: readonly string[]])[] {

@@ -22,8 +22,8 @@ import type { Preview } from './use-policy-save.ts';
 import { useSchemaHelp } from './use-schema-help.ts';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
 import { inSettingsTerms } from '../policies/strings.ts';
-import type { InForce, PolicyContent } from '../../lib/contract/policy.ts';
 import { focusField, Section } from './section.tsx';
+import { OwnRuleButton, requiredAbove } from './inherited-rules.tsx';
 
 const HINTS: Partial<Record<FieldName, string>> = {
   approvers: 'Access rules, separated by commas. By default, all editors and administrators.',
@@ -105,13 +105,20 @@ function Text({ lines = false, ...props }: ControlProps & { readonly lines?: boo
   );
 }
 
-function Check({ path, drafts, name, hint = HINTS[name] }: ControlProps & { readonly hint?: string | undefined }): ReactElement {
+function Check({ path, drafts, name, above = [] }: ControlProps & { readonly above?: readonly string[] }): ReactElement {
+  const bound = above.length > 0;
+  const hint = bound ? `Already required by ${above.map((from) => from || 'the cluster').join(' and ')}.` : HINTS[name];
   return (
     <div className="col-span-full">
-      <CheckField checked={drafts.textOf(path, name) === ON} onChange={(on) => drafts.set(path, name, on ? ON : '')}>
+      <CheckField
+        disabled={bound}
+        checked={bound || drafts.textOf(path, name) === ON}
+        onChange={(on) => drafts.set(path, name, on ? ON : '')}
+      >
         <span className="font-medium">{FIELDS[name].label}</span>
       </CheckField>
       {hint === undefined ? null : <p className="text-xs text-ink-faint">{hint}</p>}
+      {bound ? <OwnRuleButton path={path} name={name} drafts={drafts} /> : null}
     </div>
   );
 }
@@ -192,25 +199,13 @@ function SharedValues({ namespaces, ...props }: PolicyFormProps & { readonly nam
 }
 
 /** The switches for approval and rollouts of a path without environments, which has no grid. */
-export function RuleSwitches({
-  inherited,
-  ...props
-}: PolicyFormProps & { readonly inherited: readonly InForce<PolicyContent>[] }): ReactElement {
-  const check = (name: FieldName, requires: (policy: PolicyContent) => boolean): ReactElement => {
-    const above = inherited.filter(({ value }) => requires(value)).map(({ from }) => from || 'the cluster');
-    return (
-      <Check
-        {...props}
-        name={name}
-        hint={above.length === 0 ? undefined : `Already required by ${above.join(' and ')}, whatever is set here.`}
-      />
-    );
-  };
+export function RuleSwitches(props: PolicyFormProps): ReactElement {
+  const check = (name: FieldName): ReactElement => <Check {...props} name={name} above={requiredAbove({ ...props, name })} />;
   return (
     <Panel>
       <div className="flex flex-wrap gap-x-16 gap-y-3">
-        {check('review', ({ review }) => review !== undefined)}
-        {check('rollout', ({ rollout }) => rollout?.required === true)}
+        {check('review')}
+        {check('rollout')}
       </div>
     </Panel>
   );

@@ -14,6 +14,7 @@ import { Link } from '../ui/link.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
 import { ON } from './policy-fields.ts';
 import type { PolicyDrafts } from './use-policy-drafts.ts';
+import { OwnRuleButton, requiredAbove } from './inherited-rules.tsx';
 
 const KEYS_SHOWN_MAX = 3;
 
@@ -97,6 +98,8 @@ function RuleCell(props: CellProps): ReactElement {
   const isUnsaved = JSON.stringify(rules) !== JSON.stringify(RULES[column](namespace, drafts.storedOf));
   const isSummary = namespace === path && rules.length > 0;
   const exempt = isSummary ? environments.filter((one) => RULES[column](one, drafts.policyOf).length === 0).map(leafOf) : [];
+  const name = column === 'Approval' ? 'review' : column === 'Rollout' ? 'rollout' : null;
+  const isBound = isSummary && drafts.isLoaded && name !== null && requiredAbove({ ...props, name }).length > 0;
   return (
     <Td className="py-1.5">
       <div className="flex items-start gap-2 text-xs leading-6">
@@ -119,6 +122,7 @@ function RuleCell(props: CellProps): ReactElement {
             </p>
           ))}
           {exempt.length === 0 ? null : <p>except {joinTruncated(exempt, KEYS_SHOWN_MAX)}</p>}
+          {isBound ? <OwnRuleButton {...props} name={name} /> : null}
           {isUnsaved ? <Badge tone="accent">Not saved</Badge> : null}
         </div>
       </div>
@@ -127,7 +131,8 @@ function RuleCell(props: CellProps): ReactElement {
 }
 
 /** A rule that is inherited is switched at its source, except that the page's own approval rule can exempt an environment. */
-function toggleOf({ path, namespace, column, drafts: { policyOf, set, isLoaded, storedText, textOf } }: CellProps): ReactNode {
+function toggleOf({ path, namespace, column, drafts }: CellProps): ReactNode {
+  const { policyOf, set, isLoaded, storedText, textOf } = drafts;
   const box = (label: string, sources: readonly string[], editable: readonly string[], onChange: (on: boolean) => void): ReactElement => (
     <input
       type="checkbox"
@@ -139,7 +144,9 @@ function toggleOf({ path, namespace, column, drafts: { policyOf, set, isLoaded, 
     />
   );
   const own = (label: string, name: 'review' | 'rollout'): ReactElement =>
-    box(label, textOf(path, name) === ON ? [path] : [], [path], (on) => set(path, name, on ? ON : ''));
+    box(label, requiredAbove({ path, name, drafts }).concat(textOf(path, name) === ON ? path : []), [path], (on) =>
+      set(path, name, on ? ON : ''),
+    );
   if (column === 'Rollout') {
     if (namespace === path && isLoaded) return own('Rollout required', 'rollout');
     const { requiredBy } = rolloutInForce(namespace, policyOf);

@@ -10,6 +10,7 @@ import type { PolicySave } from './use-policy-save.ts';
 import { TypedName } from '../ui/typed-name.tsx';
 import { Refusal } from './refusal.tsx';
 import { Field, TextInput } from '../ui/field.tsx';
+import { lacksLeader } from '../shell/writes/write-failure.ts';
 
 const TEXT_CHARS_MAX = 200;
 
@@ -59,7 +60,10 @@ export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; rea
         {edited.flatMap((one) =>
           one.conflicts.map((name) => <Conflict key={`${one.path} ${name}`} edited={one} name={name} drafts={drafts} />),
         )}
-        {previews.map((one) => one.error && <Refusal key={one.edited.path} path={one.edited.path} message={one.error.message} />)}
+        {previews.map(
+          (one) =>
+            one.error && !lacksLeader(one.error) && <Refusal key={one.edited.path} path={one.edited.path} message={one.error.message} />,
+        )}
         {errors.length === 0 ? null : <Notice look={error === null ? 'warn' : 'bad'} live="polite" title={errors.join(' ')} />}
         {findings.length === 0 ? null : (
           <Notice look="warn" live="polite" title="Check this before saving">

@@ -9,7 +9,6 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
 import { useMay } from '../shell/permissions.ts';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
-import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 import { formatNumber } from '../ui/format.ts';
 import { Notice } from '../ui/notice.tsx';
 import { Panel } from '../ui/page.tsx';
@@ -23,6 +22,7 @@ import { PathHeader } from '../entries/path-header.tsx';
 import { focusField } from './section.tsx';
 import { VersionLine } from '../entries/version-line.tsx';
 import { policiesQuery } from '../policies/queries.ts';
+import { lacksLeader } from '../shell/writes/write-failure.ts';
 
 const ROWS_MAX = 50;
 
@@ -61,16 +61,16 @@ export function SettingsPage({ path }: { readonly path: string }): ReactElement 
   const drafts = usePolicyDrafts(path, administers);
   const saving = usePolicySave(drafts);
   useRestrictParameter(path, drafts);
-  const inherited = inheritedRules(path, drafts.storedOf);
+  // The status strip reports a missing leader, and the read is retried.
+  const error = lacksLeader(drafts.error) ? null : drafts.error;
   const form = { path, drafts, preview: saving.previews.find(({ edited }) => edited.path === path) };
   return (
     <>
       <PathHeader path={path} current="Settings" environments={names.includes(path) ? undefined : environments} />
       <div className="scroll-thin relative min-h-0 flex-1 overflow-auto bg-ground p-4">
         <fieldset disabled={saving.isPending} className="mx-auto flex max-w-6xl min-w-0 flex-col gap-3">
-          {administers && drafts.edited.length === 0 ? <OutageNotice /> : null}
           {environments.length === 0 && administers ? (
-            drafts.isLoaded && <RuleSwitches {...form} inherited={inherited} />
+            drafts.isLoaded && <RuleSwitches {...form} />
           ) : (
             <Panel flush>
               <RulesGrid path={path} environments={environments.slice(0, ROWS_MAX)} drafts={drafts} />
@@ -81,8 +81,8 @@ export function SettingsPage({ path }: { readonly path: string }): ReactElement 
               ) : null}
             </Panel>
           )}
-          <InheritedRules rules={inherited} />
-          {drafts.error === null ? null : <Notice look="bad" live="assertive" title={drafts.error.message} />}
+          <InheritedRules rules={inheritedRules(path, drafts.storedOf)} />
+          {error === null ? null : <Notice look="bad" live="assertive" title={error.message} />}
           <p className="-mb-1.5 text-xs text-ink-soft">
             {administers
               ? `The following applies to ${path} and everything below it.`
@@ -90,8 +90,8 @@ export function SettingsPage({ path }: { readonly path: string }): ReactElement 
           </p>
           {drafts.isLoaded ? (
             <PolicyForm {...form} environments={environments} />
-          ) : administers && drafts.error === null ? (
-            <output className="text-sm text-ink-soft">Reading the current policy from the leader. Unsaved changes are kept.</output>
+          ) : administers && error === null ? (
+            <output className="text-sm text-ink-soft">Waiting for the current policy from the leader. Unsaved changes are kept.</output>
           ) : null}
         </fieldset>
       </div>

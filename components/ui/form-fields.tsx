@@ -45,16 +45,24 @@ export function NameField({ value, placeholder, suggestions, first, onChange, ..
 
 export function CheckField({
   checked,
+  disabled,
   onChange,
   children,
 }: {
   readonly checked: boolean;
+  readonly disabled?: boolean;
   readonly onChange: (checked: boolean) => void;
   readonly children: ReactNode;
 }): ReactElement {
   return (
     <label className="flex min-h-6 cursor-pointer items-center gap-2 text-sm">
-      <input type="checkbox" className="accent-accent" checked={checked} onChange={(event) => onChange(event.target.checked)} />
+      <input
+        type="checkbox"
+        className="accent-accent"
+        checked={checked}
+        disabled={disabled}
+        onChange={({ target }) => onChange(target.checked)}
+      />
       {children}
     </label>
   );

@@ -44,8 +44,14 @@ test('Settings shows inherited rules with their source, and exempts one environm
   const inherited = page.getByRole('region', { name: `Inherited from ${namespace}` });
   await expect(inherited).toContainText(/2 approvals[^]*Restricted keysdb\/password/);
   await expect(page.getByRole('main')).toContainText(`Already required by ${namespace}`);
+  await expect(settings.field('Require approval')).toBeChecked();
   await page.goto(paths.settings(`${namespace}/web`));
-  await expect(settings.field('Approval in all environments')).toBeEnabled();
+  await expect(page.getByRole('button', { name: 'Add own rule' })).toBeVisible();
+  await expect(settings.field('Approval in all environments')).toBeChecked();
+  await page.getByRole('button', { name: 'Add own rule' }).click();
+  await expect(settings.unsaved).toContainText('Require approval');
+  await expectAccessible(page);
+  await page.getByRole('button', { name: 'Remove own rule' }).click();
   await expect(settings.field('Approval in qa')).toBeChecked();
   await expect(settings.field('Approval in qa')).toBeDisabled();
   await inherited.getByRole('link').click();

@@ -1,6 +1,11 @@
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { FormError } from '../../ui/form-dialog.tsx';
 
+/** Whether a request had no effect because no leader was available. */
+export function lacksLeader(error: Error | null): boolean {
+  return isConfmanError(error) && !error.outcomeUnknown && (error.code === 'no-leader' || error.code === 'read-index-timeout');
+}
+
 /** Says what has become of a change whose request has failed. */
 export function writeFailure(error: Error | null): FormError | null {
   if (error === null) return null;
