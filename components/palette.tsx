@@ -19,7 +19,7 @@ import {
 import { useTheme } from 'next-themes';
 import { usePathname, useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
-import { useDeferredValue } from 'react';
+import { useDeferredValue, useState } from 'react';
 import { MASK } from './policies/secret-masking.tsx';
 import { snippetOf } from './entries/search/snippet.ts';
 import { ANY_NODE, READ_MODE_LABELS, THEME_LABELS, ZONE_LABELS } from './shell/navigation/strings.ts';
@@ -39,9 +39,14 @@ import { searchQuery } from './entries/search/queries.ts';
 import { useConsole } from './shell/console-provider.tsx';
 import { focusValueAt } from './entries/editor/focus-value.ts';
 import { useLive } from './shell/live/live-provider.tsx';
-import { useMay } from './shell/permissions.ts';
-import { serviceOf } from '../lib/changes/stages.ts';
+import { useMayIn } from './shell/permissions.ts';
+import { environmentsOf, serviceOf } from '../lib/changes/stages.ts';
 import { CLUSTER_TABS, morePages } from './shell/navigation/more-pages.ts';
+import { lazyPart } from './ui/lazy-part.ts';
+import { PoliciesProvider } from './policies/policies-provider.tsx';
+import { useNamespaceNames } from './shell/queries/use-namespace-names.ts';
+
+const NewKey = lazyPart(async () => (await import('./entries/actions/new-key-dialog.tsx')).NewKey);
 
 /** Maximum number of results of each kind. */
 const SHOWN = 8;
@@ -75,8 +80,15 @@ export function Palette({ query, onQuery, onClose, onSignOut }: PaletteProps): R
   });
   const valued = useInfiniteQuery({ ...searchQuery(reader, wanted, 'value', SHOWN), enabled: searching, staleTime: 5000 });
   const isSecret = useSecretKeys();
-  const actions = useActions(onSignOut);
+  const [addingTo, setAddingTo] = useState<readonly string[] | null>(null);
+  const actions = useActions(onSignOut, setAddingTo);
   const pages = usePages();
+  if (addingTo !== null)
+    return (
+      <PoliciesProvider>
+        <NewKey environments={addingTo} onClose={onClose} />
+      </PoliciesProvider>
+    );
 
   const openEntry = (namespace: string, key: string): void => {
     const address = paths.entry(namespace, key);
@@ -189,19 +201,20 @@ function usePages(): readonly Command[] {
   }));
 }
 
-function useActions(onSignOut: () => void): readonly Command[] {
+function useActions(onSignOut: () => void, onNewKey: (environments: readonly string[]) => void): readonly Command[] {
   const { choice, setChoice } = useConsole();
-  const router = useRouter();
   const { setTheme } = useTheme();
   const { choose } = useZoneChoice();
   const { status } = useLive();
   const namespace = namespaceOfPath(usePathname());
-  const writes = useMay('editor', namespace ?? '');
+  const [may, names = []] = [useMayIn(), useNamespaceNames()];
+  const below = namespace === null || names.includes(namespace) ? [] : environmentsOf(namespace, names);
+  const writable = (below.length > 0 || namespace === null ? below : [namespace]).filter((one) => may('editor', one));
   const themes = { light: Sun, dark: Moon, system: SunMoon } as const;
   return [
-    ...(namespace === null || !writes
+    ...(writable.length === 0
       ? []
-      : [{ id: 'new', label: `New key in ${namespace}`, Icon: Plus, run: () => router.push(paths.newEntry(namespace)) }]),
+      : [{ id: 'new', label: `New key in ${namespace}`, Icon: Plus, continues: true, run: () => onNewKey(writable) }]),
     ...(['light', 'dark', 'system'] as const).map((theme) => ({
       id: `theme ${theme}`,
       label: `Theme: ${THEME_LABELS[theme]}`,

@@ -105,7 +105,7 @@ function StartRolloutDialog({
   };
   const lead = request.approved ? undefined : 'The rollout starts once the request has all its approvals.';
   return (
-    <StepDialog {...props} title={ACTION_LABELS[action]} lead={lead} call={call}>
+    <StepDialog {...props} publishes title={ACTION_LABELS[action]} lead={lead} call={call}>
       {approves && comment.text !== '' ? <p className="text-sm break-words">With your comment: “{comment.text}”</p> : null}
       <PlanChoice preview={preview} input={input} onChange={setInput} />
       {guarded ? <ConfirmName request={request} /> : null}
@@ -153,6 +153,7 @@ function PublishDialog({ action: how, guarded, ...props }: ActionDialogProps): R
   return (
     <StepDialog
       {...props}
+      publishes
       title={ACTION_LABELS[how]}
       lead={urgent ? 'Publishes without approvals. The request stays flagged until an approver acknowledges it.' : undefined}
       call={call}

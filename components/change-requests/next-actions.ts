@@ -38,6 +38,7 @@ const COMMON = ['publish', 'approve', 'requestChanges', 'rollOut', 'whenApproved
 export interface Situation {
   readonly request: ChangeRequest;
   readonly preview: RolloutPreview | undefined;
+  readonly hadInstances: boolean;
   readonly rollout: Rollout | undefined;
   readonly userId: string;
   /** Whether a revert is open or published. */
@@ -53,13 +54,13 @@ export function lacksApprovers({ requirements }: ChangeRequest, fewer = 0): bool
   return requirements.some(({ eligible = Infinity, required }) => eligible - fewer < required);
 }
 
-function waysToPublish({ request, preview }: Situation): Partial<Record<RequestAction, boolean>> {
+function waysToPublish({ request, preview, hadInstances }: Situation): Partial<Record<RequestAction, boolean>> {
   const { allowed, approved, whenApproved, part } = request;
-  const { required = false, instances = 0 } = preview ?? {};
+  const { required = false } = preview ?? {};
   const isNext = (part?.waitsFor ?? null) === null && request.waitsFor === undefined;
   if (!allowed.includes('publish') || isBlocked(request)) return {};
   return {
-    rollOut: whenApproved === null && (required || instances > 0),
+    rollOut: whenApproved === null && (required || hadInstances),
     [isRolledBack(request) ? 'publishAnyway' : 'publish']: !required && approved && isNext && request.plan === undefined,
     whenApproved: !required && !(approved && isNext) && whenApproved === null,
     publishEmergency: isNext && (required || !approved) && allowed.includes('emergency'),

@@ -67,7 +67,10 @@ export function RequestActions({ resolution, ...props }: RequestProps & { readon
   const preview = useRolloutPreviews([namespace]).get(namespace);
   const revert = useQuery({ ...revertQuery(reader, request), enabled: state === 'published' }).data ?? null;
   const { data: rollout, error: rolloutError } = useLatestRollout(request);
-  const situation = { request, preview, rollout, userId: session.actor.id, isReverted: revert !== null };
+  // Instances drop out while their nodes are unreachable, which must not move another button under the pointer.
+  const [hadInstances, setHadInstances] = useState(false);
+  if (!hadInstances && (preview?.instances ?? 0) > 0) setHadInstances(true);
+  const situation = { request, preview, hadInstances, rollout, userId: session.actor.id, isReverted: revert !== null };
   const { next, buttons, menu } = actionsOf(situation);
   const isRolling = isActive(request.rollout?.state);
   const isRisky = useKeepsRolledBackValue(request) || guarded;

@@ -154,6 +154,18 @@ function EditChange({ change, error = null, ...props }: ChangeProps & { readonly
   const { request, iteration } = props;
   const [value, setValue] = useState(change.value ?? '');
   const type = change.type ?? 'text';
+  const editor = (
+    <CodeEditor
+      value={value}
+      type={type}
+      readOnly={false}
+      label="Value"
+      takesFocus
+      onChange={setValue}
+      onFault={() => undefined}
+      onSave={() => document.activeElement?.closest('form')?.requestSubmit()}
+    />
+  );
   return (
     <StepDialog
       {...props}
@@ -168,18 +180,13 @@ function EditChange({ change, error = null, ...props }: ChangeProps & { readonly
       {change.restricted === true ? <p className="text-sm text-ink-soft">{ENTER_AGAIN_HINT}</p> : null}
       <StepError error={value === change.value ? error : null} />
       <div className="flex h-64 flex-col overflow-hidden rounded-md border">
-        <Secret namespace={request.namespace} entryKey={change.key} values={[change.value]}>
-          <CodeEditor
-            value={value}
-            type={type}
-            readOnly={false}
-            label="Value"
-            takesFocus
-            onChange={setValue}
-            onFault={() => undefined}
-            onSave={() => document.activeElement?.closest('form')?.requestSubmit()}
-          />
-        </Secret>
+        {change.restricted === true ? (
+          editor
+        ) : (
+          <Secret namespace={request.namespace} entryKey={change.key} values={[change.value]}>
+            {editor}
+          </Secret>
+        )}
       </div>
       <SchemaHint namespace={request.namespace} entryKey={change.key} content={{ value, type }} />
     </StepDialog>

@@ -1,12 +1,11 @@
 'use client';
 
 import type { ReactElement } from 'react';
-import { useRef } from 'react';
 import { useSnapshot } from '../shell/queries/use-snapshot.tsx';
 import { EditList } from '../entries/review/edit-list.tsx';
 import { editOf } from './change-edits.ts';
-import { Dialog, DialogBody } from '../ui/dialog.tsx';
 import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
+import { InfoDialog } from '../ui/info-dialog.tsx';
 
 export interface RevealedChangesProps {
   readonly request: ChangeRequest;
@@ -16,16 +15,11 @@ export interface RevealedChangesProps {
 /** Fetches the restricted values of a change request, and forgets them when it closes. */
 export function RevealedChanges({ request, onClose }: RevealedChangesProps): ReactElement {
   const { data, notice } = useSnapshot(async ({ client }) => (await client.changeRequests.get(request)).data);
-  const body = useRef<HTMLDivElement>(null);
   const keys = new Set(request.changes.filter(({ restricted }) => restricted === true).map(({ key }) => key));
   const edits = data?.changes.filter(({ key }) => keys.has(key)).map((change) => editOf(data, change));
   return (
-    <Dialog open onOpenChange={onClose} initialFocus={body} size="medium" title="Restricted values">
-      <DialogBody>
-        <div ref={body} tabIndex={-1} className="outline-none">
-          {edits === undefined ? notice : <EditList namespace={request.namespace} edits={edits} />}
-        </div>
-      </DialogBody>
-    </Dialog>
+    <InfoDialog size="medium" title="Restricted values" onClose={onClose}>
+      {edits === undefined ? notice : <EditList namespace={request.namespace} edits={edits} />}
+    </InfoDialog>
   );
 }

@@ -1,6 +1,6 @@
 'use client';
 
-import type { ComponentProps, ReactElement, ReactNode } from 'react';
+import { type ComponentProps, type ReactElement, type ReactNode, useState } from 'react';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { EditList } from '../entries/review/edit-list.tsx';
 import { confirmDeletionLabel } from '../entries/review/strings.ts';
@@ -13,11 +13,16 @@ import { FormDialog } from '../ui/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import type { RequestProps, StepCall, Stepping } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import { useLive } from '../shell/live/live-provider.tsx';
+import { lacksLeader } from '../shell/writes/write-failure.ts';
 
 export interface StepDialogProps extends RequestProps {
   readonly title: string;
   readonly lead?: string | undefined;
   readonly submit?: string;
+  /** Whether the step sends the changes to clients, so that the dialog shows them. */
+  readonly publishes?: boolean;
   /** Returns the step for the fields of the form. */
   readonly call: (api: Parameters<StepCall>[0], form: FormData) => ReturnType<StepCall>;
   readonly onClose: () => void;
@@ -30,12 +35,14 @@ function messageOf(error: Error): string {
 }
 
 /** A form that runs one step of a change request. It stays open if the step fails. */
-export function StepDialog({ title, lead, submit = title, call, onClose, children, ...props }: StepDialogProps): ReactElement {
+export function StepDialog({ title, lead, submit = title, publishes, call, onClose, children, ...props }: StepDialogProps): ReactElement {
   const { pending, error, run } = useRequestStep(props);
+  const hasDiff = publishes === true || props.iteration !== props.request.iteration;
   return (
     <FormDialog
       size="medium"
-      where={<ChangesIn namespace={props.request.namespace} />}
+      where={hasDiff ? null : <ChangesIn namespace={props.request.namespace} />}
+      diff={hasDiff ? <ResolvedChanges request={props.request} /> : null}
       title={title}
       description={lead}
       layout="flex flex-col gap-3"
@@ -46,19 +53,19 @@ export function StepDialog({ title, lead, submit = title, call, onClose, childre
       onSubmit={(form) => run(async (api) => call(api, form), onClose)}
       onClose={onClose}
     >
-      <EditedMeanwhile {...props} withChanges />
+      <EditedMeanwhile {...props} withTitle />
       {children}
     </FormDialog>
   );
 }
 
-/** Asks the user to read somebody else's edit. A dialog shows the changes itself, because it covers the page. */
+/** Asks the user to read somebody else's edit. A dialog shows the title itself, because it covers the page. */
 export function EditedMeanwhile({
   request,
   iteration,
   onRead,
-  withChanges = false,
-}: RequestProps & { readonly withChanges?: boolean }): ReactElement | null {
+  withTitle,
+}: RequestProps & { readonly withTitle?: boolean }): ReactElement | null {
   if (iteration === request.iteration) return null;
   const button = (
     <Button size="sm" onClick={onRead}>
@@ -66,22 +73,32 @@ export function EditedMeanwhile({
     </Button>
   );
   return (
-    <>
-      <Notice look="warn" live="assertive" title="This request was edited after you opened it. Read its changes again." actions={button}>
-        {withChanges ? <span className="break-words whitespace-pre-wrap">{`${request.title}\n${request.description}`.trim()}</span> : null}
-      </Notice>
-      {withChanges ? <ResolvedChanges request={request} /> : null}
-    </>
+    <Notice look="warn" live="assertive" title="This request was edited after you opened it. Read its changes again." actions={button}>
+      {withTitle === true ? (
+        <span className="break-words whitespace-pre-wrap">{`${request.title}\n${request.description}`.trim()}</span>
+      ) : null}
+    </Notice>
   );
 }
 
 function ResolvedChanges({ request }: Pick<RequestProps, 'request'>): ReactElement {
   const { resolution } = useRelated(request);
-  return <EditList namespace={request.namespace} edits={resolution.edits} />;
+  if (resolution.isLoading) return <SkeletonLines lines={2} />;
+  return (
+    <>
+      {resolution.edits.length < 2 ? null : <p className="text-xs text-ink-soft">{resolution.edits.length} changes</p>}
+      <EditList namespace={request.namespace} edits={resolution.edits} />
+    </>
+  );
 }
 
+/** An error that was shown during an outage ends with it, because the page then shows what has become of the step. */
 export function StepError({ error }: Pick<Stepping, 'error'>): ReactElement | null {
-  return error === null ? null : <Notice look="bad" live="assertive" title={messageOf(error)} />;
+  const isDown = useLive().status?.cluster.verdict === 'unavailable';
+  const [ofOutage, setOfOutage] = useState<Error | null>(null);
+  if (isDown && error !== ofOutage) setOfOutage(error);
+  if (error === null || (!isDown && error === ofOutage)) return null;
+  return <Notice look="bad" live="assertive" title={lacksLeader(error) ? 'Not done: the cluster has no leader' : messageOf(error)} />;
 }
 
 export function RequiredField({ label, error, ...input }: ComponentProps<'input'> & Pick<FieldProps, 'label' | 'error'>): ReactElement {

@@ -1,12 +1,10 @@
 'use client';
 
 import { useMutation } from '@tanstack/react-query';
-import { type ReactElement, useRef, useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import { nodeFailures } from '../../lib/contract/cluster-health.ts';
 import { JoinProgress } from './join-progress.tsx';
 import { joiningOf, removalEffect } from './joining.ts';
-import { Button } from '../ui/button.tsx';
-import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
@@ -17,6 +15,8 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { MEMBERS_MS, memberFailure } from './member-failure.ts';
 import { joiningTitle, STANDBY_HINT } from './strings.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { InfoDialog } from '../ui/info-dialog.tsx';
+import { RadioCards } from '../ui/radio-cards.tsx';
 
 export interface AddDialogProps {
   readonly status: ClusterStatus;
@@ -28,7 +28,6 @@ export interface AddDialogProps {
 /** Dialog that adds a node. It then shows the command that starts the node, and its progress. */
 export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactElement {
   const { reader, command } = useConsole();
-  const way = useRef<HTMLButtonElement>(null);
   const old = status.nodes.find(({ id }) => id === replaces) ?? null;
   const alive = old?.state === 'live';
   const [disk, setDisk] = useState(old !== null && !alive);
@@ -52,41 +51,32 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
 
   if (add.data !== undefined)
     return (
-      <Dialog
-        open
-        onOpenChange={(open) => (open ? undefined : onClose())}
+      <InfoDialog
         title={joiningTitle(add.data.data.id, add.data.data.replaces === add.data.data.id ? null : add.data.data.replaces)}
-        initialFocus={way}
+        onClose={onClose}
       >
-        <DialogBody className="flex flex-col gap-3">
-          <JoinProgress
-            status={status}
-            joining={
-              added ?? {
-                node: add.data.data.id,
-                peer: add.data.data.peer,
-                url: add.data.data.url,
-                step: 'awaited',
-                behind: null,
-                replaces: null,
-                readReplica: add.data.data.role === 'read-replica',
-              }
+        <JoinProgress
+          status={status}
+          joining={
+            added ?? {
+              node: add.data.data.id,
+              peer: add.data.data.peer,
+              url: add.data.data.url,
+              step: 'awaited',
+              behind: null,
+              replaces: null,
+              readReplica: add.data.data.role === 'read-replica',
             }
-            door={status.nodes.find(({ id }) => id === status.node)?.url ?? ''}
-            program={command}
-          />
-          {added?.step === 'votes' ? null : (
-            <p className="text-xs text-ink-faint">
-              You can close this dialog: the page keeps showing the progress. {add.data.data.role === 'learner' ? STANDBY_HINT : null}
-            </p>
-          )}
-        </DialogBody>
-        <DialogFooter>
-          <Button ref={way} look="primary" onClick={onClose}>
-            Close
-          </Button>
-        </DialogFooter>
-      </Dialog>
+          }
+          door={status.nodes.find(({ id }) => id === status.node)?.url ?? ''}
+          program={command}
+        />
+        {added?.step === 'votes' ? null : (
+          <p className="text-xs text-ink-faint">
+            You can close this dialog: the page keeps showing the progress. {add.data.data.role === 'learner' ? STANDBY_HINT : null}
+          </p>
+        )}
+      </InfoDialog>
     );
 
   return (
@@ -158,6 +148,11 @@ function Fields({ faults }: { readonly faults: Readonly<Record<string, string | 
   );
 }
 
+const WAYS = [
+  ['disk', 'The same node with an empty disk', 'after a lost or damaged disk'],
+  ['node', 'Another node', 'to move to another machine'],
+] as const;
+
 function Choice({
   node,
   alive,
@@ -169,22 +164,15 @@ function Choice({
   readonly disk: boolean;
   readonly onChange: (disk: boolean) => void;
 }): ReactElement {
-  const option =
-    'flex cursor-pointer items-baseline gap-2 rounded-md border px-3 py-2 text-sm has-checked:border-accent/60 has-checked:bg-accent-wash';
   return (
     <>
-      <fieldset className="flex flex-col gap-1">
-        <legend className="mb-1 text-sm font-medium">Replacement</legend>
-        {([true, false] as const).map((each) => (
-          <label key={String(each)} className={option}>
-            <input type="radio" name="how" checked={disk === each} onChange={() => onChange(each)} className="accent-accent" />
-            <span>
-              <span className="font-medium">{each ? 'The same node with an empty disk' : 'Another node'}</span>{' '}
-              <span className="text-ink-soft">{each ? 'Its disk was lost, wiped or damaged.' : 'It moves to another machine.'}</span>
-            </span>
-          </label>
-        ))}
-      </fieldset>
+      <RadioCards
+        legend="Replacement"
+        name="how"
+        options={WAYS}
+        value={disk ? 'disk' : 'node'}
+        onChange={(way) => onChange(way === 'disk')}
+      />
       <p className="text-sm text-ink-soft">
         {disk
           ? `The old ${node} leaves at once, and the cluster waits for a new one with the same name and addresses. Never start the node with its old disk again: it would be rejected.`

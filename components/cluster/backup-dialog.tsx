@@ -10,6 +10,8 @@ import { Notice } from '../ui/notice.tsx';
 import type { BackingUp } from './use-backup.ts';
 import { useBackup } from './use-backup.ts';
 
+const NO_QUORUM = 'No majority of the nodes responds. You can back up what one node has, but it may lack the newest changes.';
+
 /** Dialog that explains the content of a backup of the whole cluster, and downloads it. Closing the dialog cancels the download. */
 export function BackupDialog({ onClose }: { readonly onClose: () => void }): ReactElement {
   const { state, start, cancel } = useBackup();
@@ -64,21 +66,15 @@ function State({ state }: { readonly state: BackingUp['state'] }): ReactElement 
           <span className="tnum text-ink-soft">
             {state.bytes === 0
               ? 'Creating and verifying the backup'
-              : progressText(bytesText(state.bytes), state.ofBytes === null ? null : bytesText(state.ofBytes))}
+              : `${bytesText(state.bytes)}${state.ofBytes === null ? '' : ` of ${bytesText(state.ofBytes)}`}`}
           </span>
         </div>
       );
     case 'failed':
-      return (
-        <Notice look="bad" live="assertive" title="The backup failed">
-          {state.message}
-        </Notice>
-      );
     case 'no-quorum':
       return (
         <Notice look="bad" live="assertive" title="The backup failed">
-          No majority of the nodes answers, so nobody can say which changes are the newest. You can back up what one node has. It may lack
-          the newest changes.
+          {state.kind === 'failed' ? state.message : NO_QUORUM}
         </Notice>
       );
     case 'done':
@@ -95,8 +91,4 @@ function State({ state }: { readonly state: BackingUp['state'] }): ReactElement 
         </>
       );
   }
-}
-
-function progressText(bytes: string, of: string | null): string {
-  return of === null ? bytes : `${bytes} of ${of}`;
 }

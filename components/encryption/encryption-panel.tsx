@@ -98,7 +98,7 @@ export function EncryptionPanel(): ReactElement {
 function Keys({ keys }: Pick<EncryptionStatus, 'keys'>): ReactElement {
   const rows = keys.map((key) => ({ ...key, missing: missingText(key) }));
   return (
-    <Table label="Encryption keys" className="min-w-md table-fixed">
+    <Table label="Encryption keys" className="sm:table-fixed">
       <thead>
         <tr>
           <Th>Key</Th>
@@ -123,7 +123,7 @@ function Keys({ keys }: Pick<EncryptionStatus, 'keys'>): ReactElement {
 
 function Scrubs({ nodes }: Pick<EncryptionStatus, 'nodes'>): ReactElement {
   return (
-    <Table label="Scrubs" className="min-w-md table-fixed">
+    <Table label="Scrubs" className="sm:table-fixed">
       <thead>
         <tr>
           <Th>Node</Th>

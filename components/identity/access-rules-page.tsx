@@ -46,7 +46,7 @@ export function AccessRulesPage(): ReactElement {
   const rules = list.data?.data.items;
   return (
     <ConsolePage
-      title="Access"
+      title="Access rules"
       lead="Roles for users and workload identities."
       read={list.data?.meta}
       actions={

@@ -57,7 +57,7 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
   const over = all.length - active.length;
   return (
     <ConsolePage
-      title="Access"
+      title="API keys"
       lead={LEAD}
       read={list.data?.pages[0]?.meta}
       actions={
@@ -123,7 +123,7 @@ export function NoAccess(): ReactElement {
   const { session } = useConsole();
   const { grants, key } = session;
   return (
-    <ConsolePage title="Access" lead={LEAD}>
+    <ConsolePage title="API keys" lead={LEAD}>
       <div className="flex max-w-3xl flex-col gap-4">
         <Notice look="info" title="Only administrators can manage access">
           This needs the admin role for the whole cluster. Ask an administrator if you need more permissions.

@@ -9,6 +9,7 @@ import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
 import { writeFailure } from '../shell/writes/write-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 /** Invites an administrator, and opens the invitation in this tab. */
 export function FirstAccountDialog({ onClose }: { readonly onClose: () => void }): ReactElement {
@@ -37,6 +38,7 @@ export function FirstAccountDialog({ onClose }: { readonly onClose: () => void }
       title="Create your account"
       description="It administers the cluster. You choose its password next, and are then signed in with it."
       submit="Continue"
+      notices={<OutageNotice />}
       pending={isPending || isSuccess}
       error={writeFailure(error)}
       onSubmit={submit}

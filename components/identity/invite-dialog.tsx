@@ -1,7 +1,7 @@
 'use client';
 
 import { type ReactElement, useState } from 'react';
-import type { Role } from '../../lib/contract/model.ts';
+import { type Role, ROLES } from '../../lib/contract/model.ts';
 import type { InviteUserRequest } from '../../lib/contract/schemas/users.ts';
 import { scopeFault } from '../../lib/contract/names.ts';
 import { usernameFault } from '../../lib/contract/users.ts';
@@ -12,6 +12,7 @@ import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
 import { scopeOf } from './key-state.ts';
 import { GROUPS_HINT } from './strings.ts';
 import { ScopeField } from './scope-field.tsx';
+import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 export interface InviteDialogProps {
   readonly pending: boolean;
@@ -44,6 +45,7 @@ export function InviteDialog({ pending, error, onSubmit, onClose }: InviteDialog
       description="You get a link at which the user sets a password."
       submit="Create invitation"
       submitting="Creating"
+      notices={<OutageNotice />}
       pending={pending}
       error={error}
       onSubmit={submit}
@@ -55,7 +57,7 @@ export function InviteDialog({ pending, error, onSubmit, onClose }: InviteDialog
       <Field label="Display name (optional)">
         {(control) => <TextInput {...control} name="name" autoComplete="off" maxLength={100} />}
       </Field>
-      <RoleChoice value={role} none="Only what access rules grant" onChange={setRole} />
+      <RoleChoice value={role} roles={[...ROLES, '']} onChange={setRole} />
       <ScopeField error={faults.scope} disabled={role === ''} />
       {role === '' ? null : <RevealField />}
       <Field label="Groups (optional)" hint={GROUPS_HINT}>

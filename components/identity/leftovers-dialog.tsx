@@ -1,12 +1,12 @@
 'use client';
 
-import { type ReactElement, useRef, useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import { REVOCATIONS } from '../../lib/client/revoke-leftover.ts';
 import type { Leftover, Leftovers } from '../../lib/contract/schemas/users.ts';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
-import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
+import { InfoDialog } from '../ui/info-dialog.tsx';
 
 export interface LeftoversDialogProps {
   /** Name of the removed user. */
@@ -18,7 +18,6 @@ export interface LeftoversDialogProps {
 
 /** Lists what a removed user has left behind, with a button to revoke each. */
 export function LeftoversDialog({ name, leftovers, onRevoke, onClose }: LeftoversDialogProps): ReactElement {
-  const close = useRef<HTMLButtonElement>(null);
   const [outcomes, setOutcomes] = useState<ReadonlyMap<Leftover, 'pending' | 'done' | Error>>(new Map());
   const isOpen = (item: Leftover): boolean => item.revocable && typeof outcomes.get(item) !== 'string';
   const revoke = async (items: readonly Leftover[]): Promise<void> => {
@@ -32,47 +31,38 @@ export function LeftoversDialog({ name, leftovers, onRevoke, onClose }: Leftover
     }
   };
   return (
-    <Dialog
-      open
-      onOpenChange={(open) => (open ? undefined : onClose())}
-      initialFocus={close}
-      title={`${name} is removed, but left these behind`}
-      description="They stay in effect until you revoke them. Services that use a revoked key lose access at once."
-    >
-      <DialogBody className="flex flex-col gap-3">
-        {leftovers.complete ? null : (
-          <Notice look="warn" title="This list may be incomplete. Run confman users leftovers to check again." />
-        )}
-        <ul className="flex flex-col gap-3 text-sm" aria-live="polite">
-          {leftovers.items.map((item) => {
-            const outcome = outcomes.get(item);
-            const { verb, done } = REVOCATIONS[item.kind];
-            return (
-              <li key={item.text} className="flex items-start justify-between gap-3">
-                <div className="min-w-0 break-words">
-                  <p className="first-letter:uppercase">{item.text}</p>
-                  {outcome instanceof Error ? <p className="text-bad">{outcome.message}</p> : null}
-                </div>
-                {outcome === 'done' ? (
-                  <Badge tone="ok">{done}</Badge>
-                ) : item.revocable ? (
-                  <Button size="sm" disabled={!isOpen(item)} aria-label={`${verb} ${item.text}`} onClick={() => void revoke([item])}>
-                    {verb}
-                  </Button>
-                ) : null}
-              </li>
-            );
-          })}
-        </ul>
-      </DialogBody>
-      <DialogFooter>
-        <Button ref={close} onClick={onClose}>
-          Done
-        </Button>
+    <InfoDialog
+      onClose={onClose}
+      actions={
         <Button look="danger" disabled={!leftovers.items.some(isOpen)} onClick={() => void revoke(leftovers.items.filter(isOpen))}>
           Revoke all
         </Button>
-      </DialogFooter>
-    </Dialog>
+      }
+      title={`${name} is removed, but left these behind`}
+      description="They stay in effect until you revoke them. Services that use a revoked key lose access at once."
+    >
+      {leftovers.complete ? null : <Notice look="warn" title="This list may be incomplete. Run confman users leftovers to check again." />}
+      <ul className="flex flex-col gap-3 text-sm" aria-live="polite">
+        {leftovers.items.map((item) => {
+          const outcome = outcomes.get(item);
+          const { verb, done } = REVOCATIONS[item.kind];
+          return (
+            <li key={item.text} className="flex items-start justify-between gap-3">
+              <div className="min-w-0 break-words">
+                <p className="first-letter:uppercase">{item.text}</p>
+                {outcome instanceof Error ? <p className="text-bad">{outcome.message}</p> : null}
+              </div>
+              {outcome === 'done' ? (
+                <Badge tone="ok">{done}</Badge>
+              ) : item.revocable ? (
+                <Button size="sm" disabled={!isOpen(item)} aria-label={`${verb} ${item.text}`} onClick={() => void revoke([item])}>
+                  {verb}
+                </Button>
+              ) : null}
+            </li>
+          );
+        })}
+      </ul>
+    </InfoDialog>
   );
 }

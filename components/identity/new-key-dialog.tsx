@@ -4,12 +4,13 @@ import { type ReactElement, useState } from 'react';
 import { type Role, ROLES } from '../../lib/contract/model.ts';
 import { scopeFault } from '../../lib/contract/names.ts';
 import type { CreateKeyRequest } from '../../lib/contract/schemas/access.ts';
-import { ROLE_LABELS } from '../shell/strings.ts';
 import { Field, fieldText, NativeSelect, TextInput } from '../ui/field.tsx';
 import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
 import { type Lifetime, expiryOf, scopeOf } from './key-state.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { ScopeField } from './scope-field.tsx';
+import { RoleChoice } from './role-choice.tsx';
+import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 const LIFETIME_LABELS = {
   never: 'never',
@@ -19,8 +20,6 @@ const LIFETIME_LABELS = {
   year: 'in a year',
   date: 'on a date',
 } as const;
-
-const ROLE_HINTS = { viewer: 'can read', editor: 'can read and change values', admin: 'can do everything' } as const;
 
 type Choice = Role | 'backup';
 
@@ -68,6 +67,7 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
       submit={ownerRole === undefined ? 'Create key' : 'Create token'}
       submitting="Creating"
       noValidate
+      notices={<OutageNotice />}
       pending={pending}
       error={error}
       onSubmit={submit}
@@ -80,7 +80,7 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
       >
         {(control) => <TextInput {...control} name="name" maxLength={100} spellCheck={false} autoCapitalize="none" />}
       </Field>
-      <RoleChoice choices={choices} role={role} onChange={setRole} />
+      <RoleChoice roles={choices} value={role} onChange={setRole} />
       <ScopeField
         limitedHint={role === 'admin' ? 'An admin key that is limited to namespaces cannot manage keys or cluster members.' : undefined}
         error={faults.scope}
@@ -106,40 +106,5 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
         ) : null}
       </div>
     </FormDialog>
-  );
-}
-
-function RoleChoice({
-  choices,
-  role,
-  onChange,
-}: {
-  readonly choices: readonly Choice[];
-  readonly role: Choice;
-  readonly onChange: (role: Choice) => void;
-}): ReactElement {
-  return (
-    <fieldset>
-      <legend className="mb-1 text-sm font-medium">Role</legend>
-      <div className="flex flex-col gap-1">
-        {choices.map((each) => (
-          <label
-            key={each}
-            className="flex cursor-pointer items-baseline gap-2 rounded-md border px-3 py-2 text-sm has-checked:border-accent/60 has-checked:bg-accent-wash"
-          >
-            <input
-              type="radio"
-              name="role"
-              value={each}
-              checked={role === each}
-              onChange={() => onChange(each)}
-              className="accent-accent"
-            />
-            <span className="font-medium">{each === 'backup' ? 'Backup' : ROLE_LABELS[each]}</span>
-            <span className="text-ink-soft">{each === 'backup' ? 'can only download backups' : ROLE_HINTS[each]}</span>
-          </label>
-        ))}
-      </div>
-    </fieldset>
   );
 }

@@ -63,14 +63,14 @@ export function OwnKeysPage(): ReactElement {
   const active = list.data?.data.items.filter((key) => isInForce(key, nowMs)) ?? [];
   if (!isPerson) {
     return (
-      <ConsolePage title="Access" lead={LEAD}>
+      <ConsolePage title="Personal access tokens" lead={LEAD}>
         <Notice look="info" title="Sign in with SSO or a password to manage personal access tokens" />
       </ConsolePage>
     );
   }
   return (
     <ConsolePage
-      title="Access"
+      title="Personal access tokens"
       lead={LEAD}
       read={list.data?.meta}
       actions={

@@ -1,26 +1,18 @@
-import { type ReactElement, useId } from 'react';
-import { ROLES, type Role } from '../../lib/contract/model.ts';
+import type { ReactElement } from 'react';
 import { ROLE_LABELS } from '../shell/strings.ts';
+import { RadioCards, type RadioCardsProps } from '../ui/radio-cards.tsx';
 
-interface RoleChoiceProps {
-  readonly value: Role | '';
-  /** Label of a further choice, for no role. */
-  readonly none?: string | undefined;
-  readonly onChange: (role: Role | '') => void;
-}
+const TEXTS = {
+  viewer: [ROLE_LABELS.viewer, 'can read'],
+  editor: [ROLE_LABELS.editor, 'can read and change values'],
+  admin: [ROLE_LABELS.admin, 'can do everything'],
+  backup: ['Backup', 'can only download backups'],
+  '': ['None', 'only what access rules grant'],
+} as const;
 
-export function RoleChoice({ value, none, onChange }: RoleChoiceProps): ReactElement {
-  const name = useId();
-  const choices = none === undefined ? ROLES : ([...ROLES, ''] as const);
-  return (
-    <fieldset className="flex flex-wrap gap-2">
-      <legend className="mb-1 text-sm font-medium">Role</legend>
-      {choices.map((role) => (
-        <label key={role} className="flex h-8 cursor-pointer items-center gap-1.5 rounded-md border px-2 text-sm has-checked:border-accent">
-          <input type="radio" name={name} checked={role === value} onChange={() => onChange(role)} className="accent-accent" />
-          {role === '' ? none : ROLE_LABELS[role]}
-        </label>
-      ))}
-    </fieldset>
-  );
+type RoleChoiceProps<T extends string> = Pick<RadioCardsProps<T>, 'value' | 'onChange'> & { readonly roles: readonly T[] };
+
+/** The role of a user, an API key or an access rule. */
+export function RoleChoice<T extends keyof typeof TEXTS>({ roles, ...choice }: RoleChoiceProps<T>): ReactElement {
+  return <RadioCards {...choice} legend="Role" name="role" options={roles.map((role) => [role, TEXTS[role][0], TEXTS[role][1]])} />;
 }

@@ -2,7 +2,7 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { type ReactElement, useState } from 'react';
-import type { Role } from '../../lib/contract/model.ts';
+import { type Role, ROLES } from '../../lib/contract/model.ts';
 import { LOCAL_ISSUER } from '../../lib/contract/users.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { keys } from '../shell/queries/keys.ts';
@@ -11,6 +11,7 @@ import { SkeletonLines } from '../ui/skeleton.tsx';
 import { RoleChoice } from './role-choice.tsx';
 import { useChangeRule } from './use-change-rule.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 /** Changes the role in the access rule that a local user's invitation has created. */
 export function RoleDialog({ username, onClose }: { readonly username: string; readonly onClose: () => void }): ReactElement {
@@ -38,6 +39,7 @@ export function RoleDialog({ username, onClose }: { readonly username: string; r
       title={`Change the role of ${username}`}
       submit={change.toConfirm ? 'Save anyway' : 'Save role'}
       disabled={own === undefined}
+      notices={<OutageNotice />}
       pending={change.pending}
       error={change.error ?? list.error?.message ?? null}
       onChange={change.reset}
@@ -52,7 +54,7 @@ export function RoleDialog({ username, onClose }: { readonly username: string; r
         </p>
       ) : (
         <>
-          <RoleChoice value={role ?? ''} onChange={setChosen} />
+          <RoleChoice roles={ROLES} value={role ?? ''} onChange={setChosen} />
           <p className="text-sm break-words text-ink-soft">
             It applies in {own.rule.namespaces?.join(', ') ?? 'all namespaces'}
             {own.rule.reveal === true ? ', with the reveal permission' : ''}, by the access rule {name}. Other access rules can grant more.

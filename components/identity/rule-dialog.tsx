@@ -5,9 +5,8 @@ import { type Role, ROLES } from '../../lib/contract/model.ts';
 import { widenings } from '../../lib/contract/rule-changes.ts';
 import { scopeFault } from '../../lib/contract/names.ts';
 import type { AccessRuleDocument, PutAccessRuleRequest } from '../../lib/contract/schemas/people.ts';
-import { ROLE_LABELS } from '../shell/strings.ts';
 import { Button } from '../ui/button.tsx';
-import { Field, fieldText, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
+import { Field, fieldText, TextArea, TextInput } from '../ui/field.tsx';
 import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { conditionText, readConditions } from '../../lib/contract/conditions.ts';
@@ -15,6 +14,8 @@ import { scopeOf } from './key-state.ts';
 import { LOCAL_ISSUER, ruleNameFault } from '../../lib/contract/users.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { ScopeField } from './scope-field.tsx';
+import { RoleChoice } from './role-choice.tsx';
+import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 export interface RuleDialogProps {
   /** Saved version of the rule; null for a new rule. */
@@ -73,7 +74,9 @@ export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit,
     <FormDialog
       title={kept === null ? 'New access rule' : `Access rule ${kept.name}`}
       notices={
-        widens.length === 0 ? null : (
+        widens.length === 0 ? (
+          <OutageNotice />
+        ) : (
           <Notice look="warn" live="polite" title="This change widens access">
             <ul>
               {widens.map((one) => (
@@ -92,7 +95,7 @@ export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit,
           </Button>
         )
       }
-      submit={toConfirm ? 'Save anyway' : widens.length > 0 ? 'Save rule and widen access' : 'Save rule'}
+      submit={toConfirm ? 'Save anyway' : widens.length > 0 ? 'Widen access' : 'Save rule'}
       submitting="Saving"
       pending={pending}
       error={error && toConfirm ? { ...error, title: 'The rule was not saved', look: 'warn' } : error}
@@ -112,6 +115,7 @@ interface RuleFieldsProps extends Pick<RuleDialogProps, 'kept' | 'issuers'> {
 function RuleFields({ kept, issuers, faults }: RuleFieldsProps): ReactElement {
   const rule = kept?.rule;
   const [issuer, setIssuer] = useState(rule?.issuer ?? issuers[0] ?? '');
+  const [role, setRole] = useState(rule?.role ?? 'viewer');
   const list = useId();
   return (
     <>
@@ -161,17 +165,7 @@ function RuleFields({ kept, issuers, faults }: RuleFieldsProps): ReactElement {
           />
         )}
       </Field>
-      <Field label="Role">
-        {(control) => (
-          <NativeSelect {...control} name="role" defaultValue={rule?.role ?? 'viewer'}>
-            {ROLES.map((role) => (
-              <option key={role} value={role}>
-                {ROLE_LABELS[role]}
-              </option>
-            ))}
-          </NativeSelect>
-        )}
-      </Field>
+      <RoleChoice roles={ROLES} value={role} onChange={setRole} />
       <ScopeField initial={rule?.namespaces} error={faults.scope} />
       <RevealField granted={rule?.reveal} />
       {issuer === LOCAL_ISSUER ? null : (

@@ -42,9 +42,7 @@ export function SecretDialog({ name, secret, isInvitation = false, title, onDone
   return (
     <Dialog
       open
-      onOpenChange={(open) => {
-        if (!open && kept) onDone();
-      }}
+      onOpenChange={() => (kept ? onDone() : undefined)}
       initialFocus={secret === null ? done : field}
       title={title ?? (isInvitation ? `Invitation for ${name}` : `The key ${name} ${secret === null ? 'cannot be used' : 'is ready'}`)}
       description={

@@ -5,6 +5,7 @@ import type { LocalUser, ResetUserRequest } from '../../lib/contract/schemas/use
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
 import { GROUPS_HINT } from './strings.ts';
+import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 export interface UserDialogProps {
   readonly user: LocalUser;
@@ -28,16 +29,17 @@ export function UserDialog({ user, pending, error, onSubmit, onClose }: UserDial
       title={`Edit groups of ${user.username}`}
       submit="Save user"
       submitting="Saving"
+      notices={<OutageNotice />}
       pending={pending}
       error={error}
       onSubmit={submit}
       onClose={onClose}
     >
-      <Field label="Display name (optional)">
-        {(control) => <TextInput {...control} name="name" defaultValue={user.name} autoComplete="off" maxLength={100} />}
-      </Field>
       <Field label="Groups (optional)" hint={GROUPS_HINT}>
         {(control) => <TextInput {...control} name="groups" defaultValue={shownGroups} spellCheck={false} />}
+      </Field>
+      <Field label="Display name (optional)">
+        {(control) => <TextInput {...control} name="name" defaultValue={user.name} autoComplete="off" maxLength={100} />}
       </Field>
     </FormDialog>
   );

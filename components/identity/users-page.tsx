@@ -125,7 +125,7 @@ export function UsersPage(): ReactElement {
   useInviteLink(list.data?.canInvite, () => show('invite'));
   return (
     <ConsolePage
-      title="Access"
+      title="Users"
       lead="Local users, and everybody who has signed in with SSO."
       actions={
         list.data?.canInvite === true ? (

@@ -80,6 +80,7 @@ export function ChangeDialog(props: ChangeDialogProps): ReactElement {
       title={title}
       initialFocus={props.initialFocus ?? 'cancel'}
       submit={asks ? (plan.error === null ? 'Show the plan' : 'Try again') : props.submit}
+      cancel={props.submit.startsWith('Cancel') ? 'Close' : undefined}
       submitting={props.submitting}
       danger={danger && !asks}
       disabled={!may && !asks}

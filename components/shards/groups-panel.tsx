@@ -36,7 +36,7 @@ export function GroupsPanel({ registry, status, marks, onAction }: GroupsPanelPr
             <Th>Nodes</Th>
             <Th>Partitions</Th>
             <Th className="text-right">Routes</Th>
-            {onAction === null ? null : <Th>Actions</Th>}
+            {onAction === null ? null : <Th className="sticky right-0">Actions</Th>}
           </tr>
         </thead>
         <tbody>
@@ -61,8 +61,12 @@ export function GroupsPanel({ registry, status, marks, onAction }: GroupsPanelPr
                 </Td>
                 <Td className="tnum text-right text-xs">{group.routes}</Td>
                 {onAction === null ? null : (
-                  <Td className="py-0.5">
-                    <Retire group={group} registry={registry} onRetire={(id) => onAction({ kind: 'retire', group: id })} />
+                  <Td className="sticky right-0 min-w-32 bg-surface py-0.5 text-xs text-ink-faint">
+                    {whyKept(group, registry) ?? (
+                      <Button size="sm" aria-label={`Retire ${group.id}`} onClick={() => onAction({ kind: 'retire', group: group.id })}>
+                        Retire
+                      </Button>
+                    )}
                   </Td>
                 )}
               </tr>
@@ -95,23 +99,5 @@ function Share({ group: { partitions } }: { readonly group: ShardGroup }): React
       </svg>
       <span className="tnum">{formatNumber(partitions)} of 256</span>
     </span>
-  );
-}
-
-function Retire({
-  group,
-  registry,
-  onRetire,
-}: {
-  readonly group: ShardGroup;
-  readonly registry: Registry;
-  readonly onRetire: (group: string) => void;
-}): ReactElement | null {
-  const why = whyKept(group, registry);
-  if (why !== null) return <span className="text-xs whitespace-nowrap text-ink-faint">{why}</span>;
-  return (
-    <Button size="sm" aria-label={`Retire ${group.id}`} onClick={() => onRetire(group.id)}>
-      Retire
-    </Button>
   );
 }

@@ -90,7 +90,7 @@ export function Dialog({
             </header>
             {asking && isGuarded ? (
               <div role="alert" className="flex flex-wrap items-center gap-2 border-b border-warn/30 bg-warn-wash px-4 py-2 text-sm">
-                <span className="mr-auto font-medium">Discard what you have entered?</span>
+                <span className="mr-auto font-medium max-sm:basis-full">Discard what you have entered?</span>
                 <Button size="sm" onClick={() => setAsking(false)}>
                   Keep editing
                 </Button>

@@ -18,6 +18,8 @@ export interface FormDialogProps extends Pick<DialogProps, 'title' | 'descriptio
   /** By default the first text field or button gets the focus. */
   readonly initialFocus?: RefObject<HTMLElement | null> | 'cancel' | undefined;
   readonly children: ReactNode;
+  /** The changes that the form confirms. They stay visible above the fields. */
+  readonly diff?: ReactNode;
   /** Layout of the fields, in place of one column. */
   readonly layout?: string | undefined;
   /** Notices that stay visible while the fields scroll. */
@@ -44,7 +46,8 @@ export function FormDialog(props: FormDialogProps): ReactElement {
   const { initialFocus, layout = 'flex flex-col gap-4', cancel = 'Cancel', submit, submitting = submit, pending, error, onClose } = props;
   const form = useRef<HTMLFormElement>(null);
   const cancelButton = useRef<HTMLButtonElement>(null);
-  const firstControl = (): HTMLElement | null => form.current?.querySelector('input, textarea, .cm-content, button') ?? null;
+  const firstControl = (): HTMLElement | null =>
+    form.current?.querySelector('input:not([type=radio]), input:checked, textarea, .cm-content, button') ?? null;
   const blocked = pending || props.disabled === true;
   const onSubmit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
@@ -61,6 +64,7 @@ export function FormDialog(props: FormDialogProps): ReactElement {
       size={props.size}
       losesInput={!pending}
     >
+      <DialogNotices>{props.diff}</DialogNotices>
       <form
         ref={form}
         noValidate={props.noValidate}

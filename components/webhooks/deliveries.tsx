@@ -64,9 +64,7 @@ export function Deliveries({ hook: { name, deliveries } }: { readonly hook: Webh
       {shown === null ? null : (
         <Suspense>
           <InfoDialog title={`Payload of ${shown}`} onClose={() => setShown(null)}>
-            <p className="mb-2 text-xs text-ink-soft">
-              Rebuilt from the audit log. Its links may name another node than those that were sent.
-            </p>
+            <p className="text-xs text-ink-soft">Rebuilt from the audit log. Its links may name another node than those that were sent.</p>
             <Payload name={name} id={shown} />
           </InfoDialog>
         </Suspense>

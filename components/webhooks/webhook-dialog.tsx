@@ -9,6 +9,7 @@ import { CheckField } from '../ui/form-fields.tsx';
 import { FORMAT_LABELS, TOPIC_LABELS } from './strings.ts';
 import { scopeOf } from '../identity/key-state.ts';
 import { ScopeField } from '../identity/scope-field.tsx';
+import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 export interface WebhookDialogProps {
   /** Null for a new webhook. */
@@ -35,6 +36,7 @@ export function WebhookDialog({ hook, pending, error, onSubmit, onClose }: Webho
       title={hook === null ? 'New webhook' : `Edit ${hook.name}`}
       submit="Save"
       submitting="Working…"
+      notices={<OutageNotice />}
       pending={pending}
       error={error}
       onSubmit={submit}

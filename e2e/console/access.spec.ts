@@ -16,6 +16,7 @@ test('creates a key whose secret is shown once and works, and revokes it by name
 
   await page.getByRole('button', { name: 'New API key' }).click();
   const dialog = page.getByRole('dialog').and(page.locator(':not([aria-modal=false])'));
+  await expectDialogFits(page);
   await dialog.getByRole('button', { name: 'Create key' }).click();
   await expect(dialog.getByText('Enter a name.')).toBeVisible();
   await dialog.getByRole('textbox', { name: 'Name', exact: true }).fill(name);
@@ -50,6 +51,7 @@ test('creates a key whose secret is shown once and works, and revokes it by name
 
   await row.getByRole('button', { name: `Revoke ${name}` }).click();
   await expect(dialog).toContainText(`Revoke ${name}?`);
+  await expectDialogFits(page);
   await dialog.getByRole('button', { name: `Revoke ${name}` }).click();
   // While the dialog is open the table behind it counts as hidden, and no row would be found in any case.
   await expect(dialog).toHaveCount(0);
@@ -120,8 +122,8 @@ test('says how a change of a rule widens access before it is saved, and afterwar
   await expectDialogFits(page);
   await dialog.getByLabel('Only in these namespaces').fill('shop/dev');
   await expect(dialog.getByRole('status')).toHaveCount(0);
-  await dialog.getByLabel('Role').selectOption('editor');
-  await dialog.getByRole('button', { name: 'Save rule and widen access' }).click();
+  await dialog.getByRole('radio', { name: 'Editor' }).check();
+  await dialog.getByRole('button', { name: 'Widen access' }).click();
   await expect(page.getByText(`${name} grants editor in shop/dev, for sub = a`).first()).toBeVisible();
   await api.client.accessRules.delete(name);
 });

@@ -6,6 +6,7 @@ import { SettingsPage } from '../pages/settings-page.ts';
 import { expect, test } from '../support/fixtures.ts';
 import { acceptInvitation } from '../support/invitation.ts';
 import { uniqueName } from '../support/names.ts';
+import { expectDialogFits } from '../support/dialog-fit.ts';
 
 // Dry runs under review, and a viewer's read of a request, are refused.
 test.use({ tolerated: /status of 40[34]/ });
@@ -99,6 +100,7 @@ test('the service page restricts a key, adds an environment, masks a proposed se
   await page.getByRole('button', { name: 'More actions' }).click();
   await page.getByRole('menuitem', { name: 'Add environment' }).click();
   await page.getByLabel('Path').fill(`${namespace}/qa`);
+  await expectDialogFits(page);
   await page.getByRole('button', { name: 'Create environment' }).click();
   await expect(page.getByRole('columnheader', { name: /^qa/ })).toBeVisible();
 
@@ -149,12 +151,14 @@ test('a dialog of a request keeps its input across an edit by somebody else, and
   await dialog.getByLabel('Description').fill('Mine');
   await api.client.changeRequests.edit(request, { iteration: 1, operations: [{ op: 'put', key: 'a', value: 'theirs' }] });
   await expect(dialog).toContainText('theirs');
+  await expectDialogFits(page);
   await dialog.getByRole('button', { name: 'I have read them' }).click();
   await dialog.getByRole('button', { name: 'Save' }).click();
   await expect(dialog).toBeHidden();
   await page.getByRole('button', { name: 'Actions for b' }).click();
   await page.getByRole('menuitem', { name: 'Remove from request' }).click();
   await expect(dialog).toContainText('An edit voids all reviews');
+  await expectDialogFits(page);
   await dialog.getByRole('button', { name: 'Remove from request' }).click();
   await expect.poll(async () => (await api.client.changeRequests.get(request)).data).toMatchObject({ description: 'Mine', keys: ['a'] });
 });

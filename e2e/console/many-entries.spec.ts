@@ -5,6 +5,7 @@ import { HistoryPage } from '../pages/history-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
 import { writeSampleFiles } from '../support/sample-files.ts';
+import { expectDialogFits } from '../support/dialog-fit.ts';
 
 test('imports a thousand files, browses, searches and edits them', async ({ as, api, namespace }) => {
   test.slow();
@@ -132,6 +133,7 @@ test('copies, renames and deletes, one and many', async ({ as, api, namespace })
   await config.select('key-00');
   await page.getByRole('button', { name: 'Rename' }).click();
   await config.dialog.getByRole('textbox', { name: 'New key' }).fill('renamed');
+  await expectDialogFits(page);
   await config.dialog.getByRole('button', { name: 'Rename' }).click();
   const entry = new EntryPage(page);
   await expect(entry.heading).toHaveText('renamed');
@@ -140,6 +142,7 @@ test('copies, renames and deletes, one and many', async ({ as, api, namespace })
   await entry.more.click();
   await page.getByRole('menuitem', { name: 'Duplicate' }).click();
   await config.dialog.getByRole('textbox', { name: 'New key' }).fill('key-01');
+  await expectDialogFits(page);
   await config.dialog.getByRole('button', { name: 'Duplicate' }).click();
   await expect(config.dialog.getByRole('alert')).toContainText('The key key-01 already exists');
   await config.dialog.getByRole('button', { name: 'Cancel' }).click();
@@ -164,11 +167,13 @@ test('edits and deletes a namespace, and says what goes with it', async ({ as, a
   const config = new ConfigPages(page);
   await config.open(namespace);
   await config.choose('Edit description and owner');
+  await expectDialogFits(page);
   await config.dialog.getByRole('textbox', { name: /^Who is responsible/ }).fill('team-a');
   await config.dialog.getByRole('button', { name: 'Save' }).click();
   await expect(page.getByText('Owner: team-a')).toBeVisible();
 
   await config.choose('Delete namespace');
+  await expectDialogFits(page);
   await expect(config.dialog).toContainText('This also deletes its 1 key');
   const submit = config.dialog.getByRole('button', { name: 'Delete namespace' });
   await expect(submit).toBeDisabled();

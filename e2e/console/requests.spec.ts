@@ -61,6 +61,7 @@ test('an emergency outdates a request, whose merge needs a new review', async ({
   await entry.reviewButton.click();
   await ana.button('Propose').click();
   await ana.choose('Emergency publish');
+  await expect(ana.page.getByRole('dialog', { name: 'Emergency publish' })).toContainText('→ asia');
   await expectDialogFits(ana.page);
   await ana.page.getByLabel('Reason').fill('Outage');
   await ana.page.keyboard.press('Enter');
@@ -72,6 +73,9 @@ test('an emergency outdates a request, whose merge needs a new review', async ({
   await expectDialogFits(ana.page);
   await ana.page.getByRole('dialog').getByRole('button', { name: 'Request changes' }).click();
   await expect(ben.main).toContainText('requested changes');
+  await ana.page.getByRole('button', { name: /^Dismiss the review/ }).click();
+  await expectDialogFits(ana.page);
+  await ana.button('Cancel').click();
   await ben.button('Resolve region').click();
   await expect(ben.page.getByRole('dialog', { name: 'Resolve region' })).toBeVisible();
   await expectDialogFits(ben.page);
@@ -185,6 +189,7 @@ test('a reviewer rolls out from the home page in three clicks, and later sees th
     await listed.click();
     await ben.button('Approve and roll out').click();
     await expect(ben.page.getByRole('dialog')).toContainText('Reaches 1, then all 2 instances');
+    await expectDialogFits(ben.page);
     await ben.page.getByRole('dialog').getByRole('button', { name: 'Approve and roll out' }).click();
     await expect(ben.main).toContainText('was rolled back');
     await ben.page.goto(paths.home);

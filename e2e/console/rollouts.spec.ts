@@ -4,6 +4,7 @@ import type { Snapshot } from '../../lib/client/view/state.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { RequestPage } from '../pages/request-page.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
+import { expectDialogFits } from '../support/dialog-fit.ts';
 
 test(
   'rolls a value out, warns on its entry, rolls back by hand and at once, names the instance that fails, and releases a hold',
@@ -85,6 +86,7 @@ test(
       await expect(request.main.getByText('The rollout of iteration 1 was rolled back')).toHaveCount(2);
       await expect(request.main.getByText('Rolled back automatically')).toHaveCount(1);
       await request.choose('Publish anyway');
+      await expectDialogFits(page);
       await expect(entry.review).toContainText('with no automatic rollback');
       expect(await api.values(namespace)).toEqual({ region: 'eu' });
 

@@ -34,6 +34,7 @@ test(
     await dialog.getByRole('textbox', { name: 'URL' }).fill(receiver.url);
     await dialog.getByRole('button', { name: 'Save' }).click();
     const secret = await dialog.getByRole('textbox', { name: 'Secret' }).inputValue();
+    await expectDialogFits(page);
     await dialog.getByRole('checkbox').check();
     await dialog.getByRole('button', { name: 'Done' }).click();
 
@@ -49,6 +50,7 @@ test(
     await expectUsableEverywhere(page);
     await card.getByRole('button', { name: 'Payload' }).first().click();
     await expect(dialog).toContainText(`"namespace": "${name}"`);
+    await expectDialogFits(page);
     await page.keyboard.press('Escape');
 
     await new Shell(page).act(name, 'Edit');
@@ -64,6 +66,7 @@ test(
     await card.getByRole('button', { name: 'Pause' }).click();
     await expect(card.getByRole('heading')).toContainText('Paused');
     await new Shell(page).act(name, 'Delete');
+    await expectDialogFits(page);
     await dialog.getByRole('button', { name: 'Delete' }).click();
     await expect(card).toHaveCount(0);
   },

@@ -6,6 +6,7 @@ import { freePorts } from '../cluster/ports.ts';
 import { publishAndRevert, RequestPage } from '../pages/request-page.ts';
 import { SignInPage } from '../pages/sign-in-page.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
+import { expectDialogFits } from '../support/dialog-fit.ts';
 
 const BUTTON = 'Sign in with SSO';
 const ANN = { name: 'Ann', email: 'ann@example.com', email_verified: true, groups: ['platform-team'] };
@@ -69,6 +70,7 @@ test('an administrator sees why somebody has no access', async ({ page, browser 
   await page.getByLabel('Issuer and claims (JSON)').fill(shown);
   await page.getByRole('button', { name: 'Test', exact: true }).click();
   await expect(page.getByRole('status').getByText('No rule matches')).toBeVisible();
+  await expectDialogFits(page);
 });
 
 test('SSO users propose, approve, publish and revert a change request', async ({ browser }) => {
@@ -105,7 +107,7 @@ test('people sign in with their account, and stay while their provider is down',
   await page.getByLabel('Name', { exact: true }).fill('platform');
   await expect(page.getByLabel('Issuer')).toHaveValue(provider.issuer);
   await page.getByLabel('Conditions').fill('groups = "platform-team"');
-  await page.getByLabel('Role').selectOption('admin');
+  await page.getByRole('radio', { name: 'Admin' }).check();
   await expectAccessible(page);
   await page.getByRole('button', { name: 'Save rule' }).click();
   await expect(page.getByRole('cell', { name: 'platform', exact: true })).toBeVisible();
@@ -115,6 +117,7 @@ test('people sign in with their account, and stay while their provider is down',
   await expect(page.getByRole('dialog').and(page.locator(':not([aria-modal=false])'))).toContainText(
     'Whoever has access only through this rule loses it',
   );
+  await expectDialogFits(page);
   await page.getByRole('button', { name: 'Cancel' }).click();
 
   const people = await browser.newContext();
@@ -126,6 +129,7 @@ test('people sign in with their account, and stay while their provider is down',
   await expect(ann).toHaveURL(`${first}/access/mine`);
   await expect(ann.getByRole('button', { name: 'Account: Ann' })).toBeVisible();
   await ann.getByRole('button', { name: 'New token' }).click();
+  await expectDialogFits(ann);
   await ann.getByLabel('Name', { exact: true }).fill('laptop');
   await ann.getByRole('button', { name: 'Create token' }).click();
   await expect(ann.getByRole('textbox', { name: 'Secret' })).toHaveValue(/^confman_/);

@@ -2,6 +2,7 @@ import { ClusterPage } from '../pages/cluster-page.ts';
 import { expect } from '../support/fixtures.ts';
 import { test } from '../support/processes.ts';
 import { Shell } from '../pages/shell.ts';
+import { expectDialogFits } from '../support/dialog-fit.ts';
 
 test('draws a follower that lags, and says what a token does about it', async ({ as, api, namespace }) => {
   const { follower, leader } = await api.roles();
@@ -32,6 +33,7 @@ test('hands leadership over from the page, by keyboard', async ({ as, api }) => 
   await expect(cluster.dialog).toContainText('Nothing is lost');
   // The way out has the focus; the deed is one tab further.
   await expect(cluster.dialog.getByRole('button', { name: 'Cancel' })).toBeFocused();
+  await expectDialogFits(page);
   await page.keyboard.press('Tab');
   await page.keyboard.press('Enter');
   await expect(cluster.dialog).toHaveCount(0);

@@ -13,6 +13,7 @@ import type { Api } from '../support/api.ts';
 import { expect, expectAccessible, REFUSED_DRY_RUN } from '../support/fixtures.ts';
 import { acceptInvitation } from '../support/invitation.ts';
 import { testOnProcesses } from '../support/processes.ts';
+import { expectDialogFits } from '../support/dialog-fit.ts';
 
 const test = testOnProcesses({ nodes: 1 });
 test.use({ tolerated: REFUSED_DRY_RUN });
@@ -139,6 +140,7 @@ test('a request asks before closing ends its rollout, and forgets a failure that
   await request.choose('Close request');
   await expectAccessible(page, 'dialog');
   expect((await changeRequests.rollout(data)).data.state).toBe('running');
+  await expectDialogFits(page);
   await request.button('Roll back and close').click();
   await request.button('Reopen').click();
   await expect(request.button('Roll out gradually')).toBeVisible();

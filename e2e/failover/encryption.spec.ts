@@ -7,6 +7,7 @@ import { testOnProcesses } from '../support/processes.ts';
 import { AuditPage } from '../pages/audit-page.ts';
 import type { EncryptionStatus } from '../../lib/contract/schemas/encryption.ts';
 import { pagesAnswer } from '../support/cluster.ts';
+import { expectDialogFits } from '../support/dialog-fit.ts';
 
 const [FIRST, SECOND] = [Buffer.alloc(32, 1), Buffer.alloc(32, 2)];
 const LEAK = 'hunter2-leak';
@@ -34,6 +35,7 @@ test('an administrator purges a value, and every page shows it as purged', { tag
   await expect(main.locator('.cm-editor').first()).toBeVisible();
   await page.getByRole('button', { name: 'Purge revision 3' }).click();
   await expect(dialog).toContainText('Replace the value or delete the key first');
+  await expectDialogFits(page);
   await page.keyboard.press('Escape');
 
   const { version } = (await config.delete(namespace, 'dsn')).data;
@@ -73,6 +75,11 @@ test('an administrator purges a value, and every page shows it as purged', { tag
   }
   await expect(main).not.toContainText('Leaked in a log');
   await expect(page.getByRole('button', { name: /^Revert/ })).toHaveCount(0);
+
+  await page.goto(paths.deleted(namespace));
+  await expect(main).toContainText('Purged');
+  await page.getByRole('button', { name: 'Restore dsn' }).click();
+  await expectDialogFits(page);
 
   const audit = new AuditPage(page);
   await audit.open(`?namespace=${namespace}&action=config.deleted`);
@@ -153,6 +160,7 @@ test('unfinished work is shown with what it waits for', async ({ as, api, namesp
   await page.getByLabel(`Type ${namespace}`).fill(namespace);
   await page.getByRole('button', { name: 'Purge 1 revision' }).click();
   await expect(page.getByRole('dialog')).toContainText('has not reached these groups yet: eu');
+  await expectDialogFits(page);
 
   const json: EncryptionStatus = {
     ...(await api.client.cluster.encryption()).data,

@@ -4,6 +4,7 @@ import { Shell } from '../pages/shell.ts';
 import { expect } from '../support/fixtures.ts';
 import { expectUsableEverywhere, PHONE } from '../support/appearance.ts';
 import { test } from '../support/processes.ts';
+import { expectDialogFits } from '../support/dialog-fit.ts';
 
 test('shows what each mode does on a follower whose applying is held', async ({ as, api }) => {
   test.slow();
@@ -82,6 +83,7 @@ test('runs by keyboard alone, and is cleaned up from the page', async ({ as, api
   await page.keyboard.press('Control+Enter');
   await expect(lab.verdict('The read returned the new value')).toBeVisible();
   await page.getByRole('button', { name: 'Delete that namespace' }).click();
+  await expectDialogFits(page);
   await lab.dialog.getByRole('button', { name: 'Delete that namespace' }).click();
   await expect(lab.dialog).toHaveCount(0);
   await expect(api.client.namespaces.get('confman/lab', { consistency: 'linearizable' })).rejects.toMatchObject({

@@ -3,6 +3,7 @@ import { createClient } from '../../lib/client/create-client.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
 import { Shell } from '../pages/shell.ts';
+import { expectDialogFits } from '../support/dialog-fit.ts';
 
 const PASSWORD = ' correct horse battery ';
 
@@ -37,8 +38,10 @@ test('an administrator signs in by link, invites a user, ends their session and 
   const invitation = await page.getByRole('textbox', { name: 'Invitation link' }).inputValue();
   // Browsers offer no clipboard API on plain HTTP.
   await page.evaluate(() => Object.defineProperty(navigator, 'clipboard', { value: undefined }));
+  await expectDialogFits(page);
   await click(page, 'Copy link and close');
   await new Shell(page).act('ana', 'Edit groups');
+  await expect(page.getByRole('textbox', { name: 'Groups' })).toBeFocused();
   await page.getByLabel('Groups').and(page.getByRole('textbox')).press('Control+V');
   await expect(page.getByLabel('Groups').and(page.getByRole('textbox'))).toHaveValue(invitation);
   await click(page, 'Cancel');
@@ -78,6 +81,7 @@ test('an administrator signs in by link, invites a user, ends their session and 
   await new Shell(page).act('ana', 'End sessions');
   const signedOut = ana.getByRole('dialog', { name: 'Signed out' });
   await expect(signedOut).toBeVisible();
+  await expectDialogFits(ana);
   const tab = await ana.context().newPage();
   await tab.goto(`${url}/sign-in`);
   await tab.getByLabel('Username').fill('ana');
@@ -90,15 +94,18 @@ test('an administrator signs in by link, invites a user, ends their session and 
   await api.accessRules.put('leads', { issuer: 'local', when: [{ claim: 'groups', is: 'leads' }], role: 'admin' });
   await click(page, 'Change role of ana');
   await page.getByRole('radio', { name: 'Viewer' }).check();
+  await expectDialogFits(page);
   await click(page, 'Save role');
   await expect(page.getByRole('cell', { name: 'Viewer in */prod' })).toBeVisible();
   await new Shell(page).act('ana', 'Edit groups');
   await page.getByLabel('Groups').and(page.getByRole('textbox')).fill('leads');
+  await expectDialogFits(page);
   await click(page, 'Save user');
   await expect(page.getByRole('cell', { name: /Admin\w* everywhere/ })).toBeVisible();
   const created = await ana.request.post(`${url}/api/v1/keys`, { data: { name: 'spare', role: 'admin' }, headers: { origin: url } });
   const spare = createClient({ endpoints: [url], key: ((await created.json()) as { secret: string }).secret });
   await new Shell(page).act('ana', 'Remove access');
+  await expectDialogFits(page);
   await click(page, 'Remove access');
   const left = page.getByRole('dialog', { name: 'ana is removed, but left these behind' });
   await expect(left).toContainText('API key spare');
@@ -106,7 +113,7 @@ test('an administrator signs in by link, invites a user, ends their session and 
   await click(page, 'Revoke all');
   await expect(left.getByRole('listitem')).toContainText('revoked');
   await expect(spare.signIn.whoAmI()).rejects.toMatchObject({ status: 401 });
-  await click(page, 'Done');
+  await left.getByText('Close', { exact: true }).click();
   await expect(page.getByText('No users yet')).toBeVisible();
   await page.goto(`${url}/audit`);
   await expect(page.getByRole('button', { name: /^Sessions ended user ana/ })).toBeVisible();
@@ -124,6 +131,7 @@ test('the first administrator creates an account, and is signed in with it', asy
     await page.goto(url);
     await click(page, 'Create your account');
     await page.getByLabel('Username').fill('root');
+    await expectDialogFits(page);
     await click(page, 'Continue');
     for (const label of ['Password', 'Repeat password']) await page.getByLabel(label, { exact: true }).fill(PASSWORD);
     await click(page, 'Set password and sign in');

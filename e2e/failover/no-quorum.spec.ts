@@ -25,21 +25,27 @@ test('tells the truth about a save without a quorum, keeps the text, and saves i
   const { data: proposed } = await api.client.changeRequests.create(namespace, { title: 'Add a pool', operations });
   const request = await as('admin', { at: paths.request(proposed) });
   await expect(request.getByRole('main')).toContainText('Ready to publish');
+  const invite = await as('admin', { at: paths.invite });
+  await expect(invite.getByLabel('Username')).toBeVisible();
   const signIn = await (await browser.newContext()).newPage();
   await signIn.goto(`${api.cluster.node('n1').url}${paths.signIn()}`);
   await api.cutAll(true);
   try {
     const outage = 'Cannot save: 2 of 3 nodes are unreachable';
     await expect(shell.strip).toContainText('Unavailable');
-    for (const place of [settings.unsaved, request.getByRole('main'), page.getByRole('main')]) await expect(place).toContainText(outage);
+    for (const place of [settings.unsaved, invite.getByRole('dialog'), request.getByRole('main'), page.getByRole('main')])
+      await expect(place).toContainText(outage);
     await expect(entry.freshness).toHaveText(/^n1 has no leader; values may be (?:outdated|[1-9]\d* s old)/);
     await expect(signIn.getByText('n1 has no leader')).toBeVisible();
     for (const [at, each] of [page, request, settings.page, signIn].entries())
       await each.screenshot({ path: info.outputPath(`${at}.png`) });
+    await request.getByRole('button', { name: 'Publish', exact: true }).click();
     await entry.reviewButton.click();
     await expect(entry.review).toContainText(outage);
     await entry.save.click();
     await expect(entry.review.getByRole('alert')).toContainText('Not saved: the cluster has no leader');
+    await expect(entry.review.getByText(outage)).toBeHidden();
+    await expect(request.getByRole('main').getByRole('alert')).toHaveText('Not done: the cluster has no leader');
     await page.screenshot({ path: info.outputPath('review.png') });
     await expect(entry.diff).toContainText('new');
   } finally {
@@ -47,6 +53,7 @@ test('tells the truth about a save without a quorum, keeps the text, and saves i
   }
   await expect(shell.strip).toContainText('Healthy');
   await expect(signIn.getByText('n1 has no leader')).toBeHidden();
+  await expect(request.getByRole('main').getByRole('alert')).toHaveCount(0);
   await signIn.context().close();
   await entry.settle();
   const data = await api.entry(namespace, 'limit');

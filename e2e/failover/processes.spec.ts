@@ -6,6 +6,7 @@ import { EntryPage } from '../pages/entry-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect, expectAccessible } from '../support/fixtures.ts';
 import { GONE, test } from '../support/processes.ts';
+import { expectDialogFits } from '../support/dialog-fit.ts';
 
 test.use({ tolerated: GONE });
 
@@ -131,6 +132,7 @@ test('lets a node in, gives it a new disk, and removes it for good', async ({ as
     ['Promote', 'follower'],
   ] as const) {
     await new Shell(page).act(id, verb);
+    await expectDialogFits(page);
     await cluster.dialog.getByRole('button', { name: verb }).click();
     await expect(cluster.replica(id)).toContainText(role, LONG);
   }

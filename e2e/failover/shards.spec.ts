@@ -6,8 +6,9 @@ import { EntryPage } from '../pages/entry-page.ts';
 import { ShardsPage } from '../pages/shards-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect, expectAccessible } from '../support/fixtures.ts';
-import { expectNoSidewaysScroll, expectUsable, expectUsableEverywhere, LOOKS } from '../support/appearance.ts';
+import { expectNoSidewaysScroll, expectUsable, expectUsableEverywhere, LOOKS, PHONE } from '../support/appearance.ts';
 import { GONE, test } from '../support/processes.ts';
+import { expectDialogFits } from '../support/dialog-fit.ts';
 
 test.use({ tolerated: GONE });
 
@@ -59,6 +60,7 @@ test('moves a prefix with its plan first, and shows it done with its fence', { t
   await shards.confirm('Show the plan');
   await expect(shards.plan).toContainText('teams/payments and below');
   await expect(shards.plan).toContainText('1 namespace, 1 key, 1 revision');
+  await expectDialogFits(page);
   await shards.confirm('Add route');
   await expect(shards.done.getByRole('row', { name: /default.*payments.*\d m?s$/ })).toBeVisible(LONG);
   await expect(shards.moves).toHaveCount(0);
@@ -96,6 +98,7 @@ test('picks partitions by keyboard, moves them, and spreads all of them evenly',
   await shards.button('Rebalance').click();
   await expect(shards.dialog).toContainText('already evenly distributed');
   await expect(shards.dialog.getByRole('button', { name: 'Rebalance' })).toHaveAttribute('aria-disabled', 'true');
+  await expectDialogFits(page);
 });
 
 test(
@@ -163,8 +166,11 @@ test('retires a group by its typed name once nothing leads to it', { tag: '@quic
   const shards = new ShardsPage(page);
   await shards.open();
   await expect(shards.group('payments')).toContainText('in use: 128 partitions, 1 route');
+  await page.setViewportSize(PHONE);
+  await expect(shards.button('Retire lonely')).toBeInViewport({ ratio: 1 });
   await shards.button('Retire lonely').click();
   await shards.dialog.getByRole('textbox', { name: 'Type lonely to confirm' }).fill('lonely');
+  await expectDialogFits(page);
   await shards.confirm('Retire group');
   // The row may say "retiring" for no longer than a moment, so only what stays is waited for.
   await expect(page.getByText(/^Retired: lonely\./)).toBeVisible(LONG);

@@ -20,7 +20,8 @@ export class RequestPage {
 
   /** Chooses an action that has no button of its own. */
   async choose(name: string): Promise<void> {
-    await this.button('More actions').click();
+    // The page of a key, which may still be shown, has a menu of the same name.
+    await this.page.getByRole('group', { name: 'Actions' }).getByRole('button', { name: 'More actions' }).click();
     await this.page.getByRole('menuitem', { name, exact: true }).click();
   }
 

@@ -1,7 +1,7 @@
-import { expect, type Page } from '@playwright/test';
+import { expect, type Locator, type Page } from '@playwright/test';
 
 /** What a small laptop and a phone leave for the page. */
-const SMALL_VIEWPORTS = [
+export const SMALL_VIEWPORTS = [
   { width: 1366, height: 650 },
   { width: 390, height: 664 },
 ] as const;
@@ -14,7 +14,12 @@ const DIFF = '[aria-label^="Changes in"] > li > :first-child, ins, del, fieldset
 
 export const MODAL = '[role=dialog]:has(> header)';
 
-/** The topmost modal dialog shows its buttons and the start of its diff without scrolling. */
+async function expectButtons(dialog: Locator, at: string): Promise<void> {
+  for (const button of await dialog.locator('footer button, button.bg-accent').all())
+    await expect(button, `a button ${at}`).toBeInViewport(WHOLE);
+}
+
+/** The topmost modal dialog shows its buttons and the start of its diff without scrolling; on a phone, at the latest after Review. */
 export async function expectDialogFits(page: Page): Promise<void> {
   const dialog = page.locator(MODAL).last();
   await expect(dialog).toBeVisible();
@@ -22,17 +27,21 @@ export async function expectDialogFits(page: Page): Promise<void> {
   const original = page.viewportSize();
   const diff = dialog.locator(DIFF).first();
   const hasDiff = (await diff.count()) > 0;
-  const isPreview = (await dialog.locator('fieldset [data-autofocus]').count()) > 0;
+  const step = (name: string): Locator => dialog.locator('footer').getByRole('button', { name, exact: true });
   for (const size of SMALL_VIEWPORTS) {
     await page.setViewportSize(size);
     const at = `at ${size.width}×${size.height}`;
     await expect(dialog, `the dialog ${at}`).toBeInViewport(WHOLE);
-    for (const button of await dialog.locator('footer button, button.bg-accent').all())
-      await expect(button, `a button ${at}`).toBeInViewport(WHOLE);
+    // The page adapts to a new size in its next frame.
+    await page.evaluate(async () => new Promise((resolve) => void requestAnimationFrame(() => requestAnimationFrame(resolve))));
+    await expectButtons(dialog, at);
     if (!hasDiff) continue;
-    // On a phone, the preview of a form such as an import is below its fields.
-    if (isPreview && size.width < size.height) await diff.evaluate((row) => row.scrollIntoView({ block: 'center' }));
+    const hasSteps = size.width < size.height && (await step('Review').isVisible());
+    if (hasSteps) await step('Review').click();
     await expect(diff, `the diff ${at}`).toBeInViewport(WHOLE);
+    if (!hasSteps) continue;
+    await expectButtons(dialog, at);
+    await step('Back').click();
   }
   if (original !== null) await page.setViewportSize(original);
 }

@@ -48,7 +48,7 @@ export function NewKey({
       }))
     : [];
   return (
-    <Review title="New key" edits={edits} onClose={onClose}>
+    <Review split title="New key" edits={edits} onClose={onClose}>
       <NameField first label="Key" placeholder="db/pool-size" value={key} error={key === '' ? null : keyFault(key)} onChange={setKey} />
       <div className={cx('grid gap-3', environments.length > 1 && 'sm:grid-cols-3')}>
         {environments.map((namespace) => (
@@ -94,7 +94,7 @@ export function NewKey({
         </Field>
       </div>
       {targets.length === 1 && valueIn(first) + description === '' ? (
-        <Link href={paths.newEntry(first, key || undefined)} className="self-start text-xs text-ink-soft underline">
+        <Link href={paths.newEntry(first, key || undefined)} onNavigate={onClose} className="self-start text-xs text-ink-soft underline">
           Write a long value in the full editor
         </Link>
       ) : null}

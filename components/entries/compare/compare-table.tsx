@@ -74,12 +74,12 @@ export function CompareTable({ sides, rows, chosen, onChoose, onOpen }: CompareT
       head={
         <>
           {chosen === null ? null : <ChooseAll sides={sides} rows={rows} chosen={chosen} onChoose={onChoose} />}
-          <th scope="col" className={cx(head, 'max-md:w-auto md:w-[28%]')}>
+          <th scope="col" className={cx(head, 'w-[32%] md:w-[28%]')}>
             Key
           </th>
           {(['from', 'to'] as const).map((side) => (
-            <th key={side} scope="col" className={cx(head, 'max-md:hidden')}>
-              <span className="flex min-w-0 items-center gap-2">
+            <th key={side} scope="col" className={head}>
+              <span className="flex min-w-0 items-center gap-2 max-md:*:not-first:hidden">
                 <span className="truncate font-mono" title={sides[side]}>
                   {sides.names[side]}
                 </span>
@@ -87,8 +87,8 @@ export function CompareTable({ sides, rows, chosen, onChoose, onOpen }: CompareT
               </span>
             </th>
           ))}
-          <th scope="col" className={cx(head, 'w-44 max-md:w-36')}>
-            Difference
+          <th scope="col" className={cx(head, 'w-44 max-md:w-10')}>
+            <span className="max-md:sr-only">Difference</span>
           </th>
         </>
       }
@@ -182,14 +182,14 @@ function Line({ row, sides, index, chosen, tabIndex, onFocus, onChoose, onOpen }
           onFocus={onFocus}
           onClick={() => onOpen(row.key)}
           aria-label={`${row.key}: ${stateText(row, sides)}`}
-          className="block max-w-full truncate text-left font-mono text-[0.8125rem] after:absolute after:inset-0 focus-visible:outline-none focus-visible:after:rounded-sm focus-visible:after:outline-2 focus-visible:after:-outline-offset-2 focus-visible:after:outline-accent"
+          className="block max-w-full truncate max-md:max-h-8 max-md:text-xs max-md:leading-4 max-md:break-all max-md:whitespace-normal text-left font-mono text-[0.8125rem] after:absolute after:inset-0 focus-visible:outline-none focus-visible:after:rounded-sm focus-visible:after:outline-2 focus-visible:after:-outline-offset-2 focus-visible:after:outline-accent"
         >
           {row.key}
         </button>
       </td>
       {[row.left, row.right].map((side, at) => (
-        <td key={at} className={cx(cell, 'max-md:hidden')}>
-          <span className="flex items-center justify-between gap-3">
+        <td key={at} className={cell}>
+          <span className="flex items-center justify-between gap-3 max-md:*:not-first:hidden">
             <Value side={side} secret={row.secret} />
             {side?.origin === undefined ? null : (
               <Origin consumer={at === 0 ? sides.from : sides.to} entry={{ namespace: side.origin, key: row.key }} tabIndex={tabIndex} />
@@ -197,7 +197,7 @@ function Line({ row, sides, index, chosen, tabIndex, onFocus, onChoose, onOpen }
           </span>
         </td>
       ))}
-      <td className={cell} title={row.renamed === null ? undefined : renamedHint(row.renamed)}>
+      <td className={cx(cell, 'max-md:[&_svg+span]:sr-only')} title={row.renamed === null ? undefined : renamedHint(row.renamed)}>
         <StateTag row={row} sides={sides} />
       </td>
     </tr>

@@ -1,7 +1,7 @@
 'use client';
 
 import type { ReactElement, ReactNode } from 'react';
-import { useRef, useState } from 'react';
+import { useState } from 'react';
 import type { Compared } from '../../../lib/changes/compare.ts';
 import { InlineDiff } from '../review/edit-list.tsx';
 import { EnvironmentBadge } from '../../policies/environment.tsx';
@@ -10,7 +10,6 @@ import { DiffView } from '../../ui/editor/diff-view.tsx';
 import { paths } from '../../shell/paths.ts';
 import { Ago } from '../../ui/time.tsx';
 import { Button, buttonStyle } from '../../ui/button.tsx';
-import { Dialog, DialogBody, DialogFooter } from '../../ui/dialog.tsx';
 import { Link } from '../../ui/link.tsx';
 import type { ComparedRow } from '../../../lib/changes/promotion.ts';
 import { TYPE_LABELS } from '../strings.ts';
@@ -18,6 +17,7 @@ import type { Sides } from './sides.ts';
 import { StateTag } from './state-tag.tsx';
 import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
 import { renamedHint } from './strings.ts';
+import { InfoDialog } from '../../ui/info-dialog.tsx';
 
 export interface DetailDialogProps {
   readonly sides: Sides;
@@ -31,71 +31,49 @@ export interface DetailDialogProps {
 
 /** Dialog that compares one key on both sides: what differs, and who changed it when. */
 export function DetailDialog({ sides, row, renderMissing, onBring, onClose }: DetailDialogProps): ReactElement {
-  const close = useRef<HTMLButtonElement>(null);
   const [shown, setShown] = useState(!row.secret);
   const { key, left, right } = row;
   const { from, to, names } = sides;
   const times = sides.kind === 'times';
   const [fromName, toName] = times ? [names.from, names.to] : [from, to];
+  const [deletes, writes] = times ? ['Delete this key', 'Restore this value'] : [`Delete in ${names.to}`, `Promote to ${names.to}`];
+  const action = onBring && (
+    <Button look={left === null ? 'danger' : 'primary'} onClick={onBring}>
+      {left === null ? deletes : writes}
+    </Button>
+  );
   return (
-    <Dialog
-      open
-      onOpenChange={(open) => {
-        if (!open) onClose();
-      }}
-      initialFocus={close}
-      size="wide"
-      title={key}
-      description={<StateTag row={row} sides={sides} />}
-    >
-      <DialogBody className="flex flex-col gap-3 *:flex-none">
-        {row.renamed === null ? null : <p className="text-sm text-ink-soft">{renamedHint(row.renamed)}</p>}
-        {left !== null && right !== null && left.type !== right.type ? (
-          <p className="text-sm">
-            Type: {TYPE_LABELS[right.type]} → {TYPE_LABELS[left.type]}
-          </p>
-        ) : null}
-        {left?.restricted === true || right?.restricted === true ? (
-          <RestrictedTag />
-        ) : shown ? (
-          <>
-            <InlineDiff before={right} after={left} />
-            <DiffView
-              before={right?.value ?? ''}
-              after={left?.value ?? ''}
-              beforeLabel={toName}
-              afterLabel={fromName}
-              type={(left ?? right)?.type ?? 'text'}
-            />
-          </>
-        ) : (
-          <>
-            {row.byFields ? <MaskedDiff namespace={to} entryKey={key} before={right} after={left} /> : null}
-            <Button onClick={() => setShown(true)}>Show the value of {key}</Button>
-          </>
-        )}
-        <div className="grid gap-3 sm:grid-cols-2">
-          <Side name={toName} namespace={to} entryKey={key} side={right} missing={renderMissing(to)} />
-          <Side name={fromName} namespace={from} entryKey={key} side={left} missing={times ? 'missing' : renderMissing(from)} />
-        </div>
-      </DialogBody>
-      <DialogFooter>
-        <Button ref={close} onClick={onClose}>
-          Close
-        </Button>
-        {onBring === null ? null : (
-          <Button look={left === null ? 'danger' : 'primary'} onClick={onBring}>
-            {times
-              ? left === null
-                ? 'Delete this key'
-                : 'Restore this value'
-              : left === null
-                ? `Delete in ${names.to}`
-                : `Promote to ${names.to}`}
-          </Button>
-        )}
-      </DialogFooter>
-    </Dialog>
+    <InfoDialog size="wide" title={key} description={<StateTag row={row} sides={sides} />} actions={action} onClose={onClose}>
+      {row.renamed === null ? null : <p className="text-sm text-ink-soft">{renamedHint(row.renamed)}</p>}
+      {left !== null && right !== null && left.type !== right.type ? (
+        <p className="text-sm">
+          Type: {TYPE_LABELS[right.type]} → {TYPE_LABELS[left.type]}
+        </p>
+      ) : null}
+      {left?.restricted === true || right?.restricted === true ? (
+        <RestrictedTag />
+      ) : shown ? (
+        <>
+          <InlineDiff before={right} after={left} />
+          <DiffView
+            before={right?.value ?? ''}
+            after={left?.value ?? ''}
+            beforeLabel={toName}
+            afterLabel={fromName}
+            type={(left ?? right)?.type ?? 'text'}
+          />
+        </>
+      ) : (
+        <>
+          {row.byFields ? <MaskedDiff namespace={to} entryKey={key} before={right} after={left} /> : null}
+          <Button onClick={() => setShown(true)}>Show the value of {key}</Button>
+        </>
+      )}
+      <div className="grid gap-3 sm:grid-cols-2">
+        <Side name={toName} namespace={to} entryKey={key} side={right} missing={renderMissing(to)} />
+        <Side name={fromName} namespace={from} entryKey={key} side={left} missing={times ? 'missing' : renderMissing(from)} />
+      </div>
+    </InfoDialog>
   );
 }
 

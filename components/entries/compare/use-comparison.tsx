@@ -74,17 +74,13 @@ export function useComparison({ kind, from, to }: Sides, at: string | null): Com
     [before, after, fromPolicy, toPolicy, times],
   );
   const states = [left, right].filter(({ state, error }) => (state.waiting !== null || state.failure !== null) && !isEmpty(error));
+  // Both sides usually fail for the same reason, which is said once.
+  const failed = states.find(({ state }) => state.failure !== null);
+  const shown = failed ?? states[0];
   return {
     rows,
-    notices:
-      states.length === 0 ? null : (
-        <div className="flex flex-col gap-2 px-4 py-3">
-          {states.map(({ state, queryKey, data }) => (
-            <ReadNotices key={queryKey.join(' ')} state={state} queryKey={queryKey} data={data} />
-          ))}
-        </div>
-      ),
-    failed: states.some(({ state }) => state.failure !== null),
+    notices: shown === undefined ? null : <ReadNotices {...shown} className="px-4 py-3" />,
+    failed: failed !== undefined,
     read: right.data?.meta,
   };
 }

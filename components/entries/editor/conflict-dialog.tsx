@@ -9,7 +9,6 @@ import { Secret } from '../../policies/secret.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../../ui/dialog.tsx';
 import { Kbd } from '../../ui/kbd.tsx';
-import { Notice } from '../../ui/notice.tsx';
 import { ConflictParts } from './conflict-parts.tsx';
 import type { Draft } from './draft.ts';
 import { MergeViews } from './merge-views.tsx';
@@ -48,7 +47,7 @@ export function ConflictDialog(props: ConflictDialogProps): ReactElement {
 function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readonly theirs: Entry }): ReactElement {
   const merge = useMerge(draft, theirs);
   const form = useRef<HTMLFormElement>(null);
-  const start = useRef<HTMLDivElement>(null);
+  const start = useRef<HTMLOutputElement>(null);
   const same = theirs.value === draft.value && theirs.type === draft.type;
 
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
@@ -59,8 +58,7 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
   return (
     <Dialog
       open
-      onOpenChange={(open) => {
-        if (open) return;
+      onOpenChange={() => {
         // A text that was merged by hand exists only in this dialog.
         if (merge.byHand) props.onEdit(merge.result, merge.type);
         else props.onClose();
@@ -73,7 +71,7 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
       title={props.title ?? (draft.base === null ? 'This key already exists' : 'Somebody else has saved this key')}
       description={
         <>
-          {theirs.updatedBy} saved this entry <Ago time={theirs.updatedAt} />
+          {theirs.updatedBy} saved this key <Ago time={theirs.updatedAt} />
           {theirs.message === '' ? null : `: “${theirs.message}”`}. Nothing was overwritten, and your text is safe. {props.warning}
         </>
       }
@@ -81,13 +79,9 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- it handles the keys that are pressed in the fields inside */}
       <form ref={form} className="flex min-h-0 flex-1 flex-col" onSubmit={submit} onKeyDown={(event) => saveByKey(event, form.current)}>
         <DialogBody className="flex flex-col gap-4">
-          <div ref={start} tabIndex={-1} className="flex flex-col gap-3 outline-none">
-            {same ? (
-              <Notice look="ok" live="polite" title="They saved exactly what you typed. There is nothing left to do." />
-            ) : (
-              <HowFar conflicts={merge.conflicts.length} />
-            )}
-          </div>
+          <output ref={start} tabIndex={-1} className="text-sm font-medium outline-none">
+            {same ? 'They saved exactly what you typed. There is nothing left to do.' : progressText(merge.conflicts.length, merge.open)}
+          </output>
           {same ? null : (
             <>
               <Secret namespace={props.namespace} entryKey={theirs.key} values={[theirs.value, draft.base?.value]}>
@@ -108,9 +102,6 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
           )}
         </DialogBody>
         <DialogFooter>
-          {merge.open > 0 && !same ? (
-            <output className="mr-auto text-sm font-medium text-warn">{pluralize(merge.open, 'choice', 'choices')} left</output>
-          ) : null}
           <Button onClick={props.onTakeTheirs}>Take theirs</Button>
           {same ? null : (
             <>
@@ -134,20 +125,10 @@ function saveByKey(event: KeyboardEvent, form: HTMLFormElement | null): void {
   form?.requestSubmit();
 }
 
-function HowFar({ conflicts }: { readonly conflicts: number }): ReactElement {
-  return conflicts === 0 ? (
-    <Notice look="ok" live="polite" title="The changes do not overlap, so both have been merged.">
-      Check the result, then save it.
-    </Notice>
-  ) : (
-    <Notice
-      look="warn"
-      live="polite"
-      title={conflicts === 1 ? 'You both changed the same place' : `You both changed the same ${formatNumber(conflicts)} places`}
-    >
-      Choose which version to keep. Everything else has already been merged.
-    </Notice>
-  );
+function progressText(conflicts: number, open: number): string {
+  if (conflicts === 0) return 'The changes do not overlap, so both have been merged. Check the result, then save it.';
+  const places = conflicts === 1 ? 'place' : `${formatNumber(conflicts)} places`;
+  return `You both changed the same ${places}. The rest is merged.${open === 0 ? '' : ` ${pluralize(open, 'choice', 'choices')} left.`}`;
 }
 
 function GoneDialog({ namespace, draft, message, onMessage, onClose, onSave, onTakeTheirs }: ConflictDialogProps): ReactElement {
@@ -155,20 +136,17 @@ function GoneDialog({ namespace, draft, message, onMessage, onClose, onSave, onT
   return (
     <Dialog
       open
-      onOpenChange={(open) => {
-        if (!open) onClose();
-      }}
+      onOpenChange={onClose}
       where={<ChangesIn namespace={namespace} />}
       initialFocus={again}
       title="This key was deleted before you saved"
-      description="Nothing was saved, and your text is safe. Recreate the key with your text, keep editing, or discard it."
+      description="Nothing was saved, and your text is safe. Close this dialog to keep editing."
     >
       <DialogBody className="flex flex-col gap-4">
         <MessageField value={message} onChange={onMessage} />
       </DialogBody>
       <DialogFooter>
         <Button onClick={onTakeTheirs}>Discard my text</Button>
-        <Button onClick={onClose}>Keep editing</Button>
         <Button ref={again} look="primary" onClick={() => onSave(draft.value, draft.type)}>
           Recreate with my text
         </Button>

@@ -127,7 +127,7 @@ function Side({
   readonly chosen?: boolean;
 }): ReactElement {
   return (
-    <div className={cx('min-w-0 px-3 py-2', chosen && 'bg-accent-wash')}>
+    <div className={cx('min-w-0 grid-cols-[4.5rem_minmax(0,1fr)] items-baseline px-3 py-2 max-md:grid', chosen && 'bg-accent-wash')}>
       {head}
       {content === '' ? (
         <p className="mt-1 text-xs text-ink-faint">nothing</p>

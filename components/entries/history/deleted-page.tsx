@@ -105,9 +105,9 @@ function DeletedTable({ namespace, deletions, onRestore }: DeletedTableProps): R
       <thead>
         <tr>
           <Th>Key</Th>
-          <Th className="max-sm:hidden">Last value</Th>
+          <Th>Last value</Th>
           <Th className="w-24 max-sm:hidden">Type</Th>
-          <Th className="w-28">Deleted</Th>
+          <Th className="w-28 max-sm:hidden">Deleted</Th>
           <Th className="w-36 max-md:hidden">By</Th>
           <Th className="max-xl:hidden">Message</Th>
           <Th className="w-24">
@@ -127,13 +127,13 @@ function DeletedTable({ namespace, deletions, onRestore }: DeletedTableProps): R
                 {deletion.key}
               </Link>
             </Td>
-            <Td className="max-sm:hidden">
+            <Td>
               <LastValue key={deletion.revision} deletion={deletion} />
             </Td>
             <Td className="max-sm:hidden">
               <TypeTag type={deletion.type} />
             </Td>
-            <Td className="tnum text-ink-soft">
+            <Td className="tnum text-ink-soft max-sm:hidden">
               <Ago time={deletion.time} />
             </Td>
             <Td className="truncate text-ink-soft max-md:hidden" title={deletion.author}>

@@ -1,6 +1,6 @@
 'use client';
 
-import { type ReactElement, type ReactNode, type SyntheticEvent, useMemo, useRef, useState } from 'react';
+import { type ReactElement, type ReactNode, type RefObject, type SyntheticEvent, useMemo, useRef, useState } from 'react';
 import { OverlapNotice } from './overlap-notice.tsx';
 import { useRolloutOffer } from './use-rollout-offer.tsx';
 import type { RolloutPlan } from '../../../lib/contract/schemas/rollouts.ts';
@@ -24,8 +24,10 @@ import { type Resolution, useGuardsDeletions } from '../../inheritance/use-resol
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { type SaveOrder, useSaveOrder } from './save-order.ts';
+import { useMinWidth } from '../../ui/use-min-width.ts';
 
 const NAMED_MAX = 5;
+const PANE = 'scroll-thin relative flex min-h-0 flex-1 flex-col overflow-auto p-4 -outline-offset-2 *:shrink-0';
 
 /** What the user has chosen in a review, besides the message. */
 export interface ReviewChoices {
@@ -48,7 +50,7 @@ export interface ReviewDialogProps {
   readonly resolution: Resolution;
   /** Fields that produce the edits, such as the source of an import. The one with `data-autofocus` gets the focus. */
   readonly children?: ReactNode;
-  /** Whether the fields are tall, so that a wide screen shows the diff beside them. */
+  /** Whether the fields are tall, so that the diff is beside them, or a second step on a narrow screen. */
   readonly split?: boolean | undefined;
   readonly notices: ReactNode;
   readonly rollouts: RolloutPreviews;
@@ -69,7 +71,7 @@ export interface ReviewDialogProps {
 
 /** The dialog in which every change of entries is reviewed before it is saved. */
 export function ReviewDialog(props: ReviewDialogProps): ReactElement {
-  const { edits, resolution, children, split = false, saving, locked, onStop, onClose } = props;
+  const { edits, resolution, children, split = false, saving, locked, onClose } = props;
   const form = useRef<HTMLFormElement>(null);
   const message = useRef<HTMLInputElement>(null);
   const { groups, namespaces: proposed, waiting, obstacle } = useSaveOrder(resolution, props.deletes);
@@ -87,8 +89,10 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const mayDraft = !isEdited && waiting.size === 0;
   const isPreviewed = !resolution.isLoading && obstacle === null;
   const ready = [props.ready, isPreviewed, unconfirmed === -1, !saving, plan !== null].every(Boolean);
+  const steps = useSteps(props, form);
   const submit = (event: SyntheticEvent, gradually = false): void => {
     event.preventDefault();
+    if (steps.needsReview) return edits.length === 0 ? undefined : steps.show('diff');
     // Repeating a rollout whose outcome is unknown must not turn it into a direct write.
     if (!locked) chosen.current = gradually || isOnlyWay ? (plan ?? undefined) : undefined;
     if (ready) props.onSubmit({ confirmed: guarded, proposed, draft: draft && mayDraft, rollout: chosen.current });
@@ -107,7 +111,9 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- it handles the keys that are pressed in the fields inside */}
       <form
         ref={form}
-        className="flex min-h-0 flex-1 flex-col"
+        tabIndex={-1}
+        data-step={steps.step}
+        className="group/review flex min-h-0 flex-1 flex-col outline-none"
         onSubmit={submit}
         onKeyDown={(event) => (event.key === 'Enter' && (event.ctrlKey || event.metaKey) ? submit(event) : undefined)}
       >
@@ -132,42 +138,74 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
           <RolloutNotices previews={props.rollouts} entries={edits} />
         </DialogNotices>
         {/* The message is outside the scrolling part, so that focusing it never hides the first changes. */}
-        <div className="border-t px-4 py-3">
+        <div className="border-t px-4 py-3 group-data-[step=fields]/review:hidden">
           <MessageField value={props.message} onChange={locked ? () => undefined : props.onMessage} field={message} />
         </div>
         <DialogFooter>
-          <p className="mr-auto text-xs text-ink-soft empty:hidden max-sm:basis-full">
+          <p className="mr-auto text-xs text-ink-soft group-data-[step=fields]/review:hidden empty:hidden max-lg:basis-full">
             {unconfirmed === -1
-              ? atomicityText(edits.length, batches, groups.length)
+              ? atomicityText(edits.length, batches, groups.length, label === props.submit)
               : `To confirm, type ${guarded[unconfirmed]} below the changes.`}
           </p>
-          {saving && batches > 1 ? (
-            <Button onClick={onStop}>Stop</Button>
-          ) : (
-            <Button disabled={saving} onClick={onClose}>
-              Cancel
-            </Button>
-          )}
-          {isOptional ? (
-            <Button aria-disabled={!ready} onClick={(event) => submit(event, true)}>
-              Roll out gradually
-            </Button>
-          ) : null}
-          <Button
-            type="submit"
-            look={edits.length > 0 && resolution.edits.every((edit) => edit.after === null) ? 'danger' : 'primary'}
-            aria-disabled={!ready}
-            aria-keyshortcuts="Control+Enter"
-          >
-            {saving ? 'Saving' : label}
-            <span aria-hidden className="contents">
-              <Kbd>Ctrl ⏎</Kbd>
-            </span>
-          </Button>
+          <ReviewButtons {...props} steps={steps} submit={label} ready={ready} batches={batches} onRollOut={isOptional ? submit : null} />
         </DialogFooter>
       </form>
     </Dialog>
   );
+}
+
+interface ReviewButtonsProps extends ReviewDialogProps {
+  readonly steps: ReturnType<typeof useSteps>;
+  readonly batches: number;
+  readonly onRollOut: ((event: SyntheticEvent, gradually: true) => void) | null;
+}
+
+function ReviewButtons({ steps, edits, saving, ready, onRollOut, ...props }: ReviewButtonsProps): ReactElement {
+  return (
+    <>
+      {saving && props.batches > 1 ? (
+        <Button onClick={props.onStop}>Stop</Button>
+      ) : steps.step === 'diff' && !props.locked ? (
+        <Button className="mr-auto" onClick={() => steps.show('fields')}>
+          Back
+        </Button>
+      ) : (
+        <Button disabled={saving} onClick={props.onClose}>
+          Cancel
+        </Button>
+      )}
+      {onRollOut === null || steps.needsReview ? null : (
+        <Button aria-disabled={!ready} onClick={(event) => onRollOut(event, true)}>
+          Roll out gradually
+        </Button>
+      )}
+      <Button
+        type="submit"
+        look={edits.length > 0 && props.resolution.edits.every((edit) => edit.after === null) ? 'danger' : 'primary'}
+        aria-disabled={steps.needsReview ? edits.length === 0 : !ready}
+        // A double click on Review must not save.
+        onClick={(event) => (event.detail > 1 ? event.preventDefault() : undefined)}
+        aria-keyshortcuts="Control+Enter"
+      >
+        {saving ? 'Saving' : steps.needsReview ? 'Review' : props.submit}
+        <span aria-hidden className="contents">
+          <Kbd>Ctrl ⏎</Kbd>
+        </span>
+      </Button>
+    </>
+  );
+}
+
+/** Where tall fields and their diff do not fit side by side, they are two steps. `step` is undefined if both are shown. */
+function useSteps({ split, locked, edits, ready }: ReviewDialogProps, form: RefObject<HTMLElement | null>) {
+  const [chosen, setChosen] = useState<'fields' | 'diff'>('fields');
+  const step = useMinWidth('64rem') || split !== true ? undefined : locked ? 'diff' : chosen;
+  const show = (next: typeof chosen): void => {
+    setChosen(next);
+    form.current?.focus();
+  };
+  // An empty service is ready without edits, and has nothing to review.
+  return { step, show, needsReview: step === 'fields' && (edits.length > 0 || !ready) };
 }
 
 interface ProposalNoteProps extends Pick<SaveOrder, 'namespaces' | 'waiting'> {
@@ -193,8 +231,8 @@ function ProposalNote({ namespaces, waiting, draft, onDraft }: ProposalNoteProps
   );
 }
 
-function atomicityText(edits: number, batches: number, namespaces: number): string | null {
-  if (edits < 2) return null;
+function atomicityText(edits: number, batches: number, namespaces: number, isDirect: boolean): string | null {
+  if (edits < 2 || !isDirect) return null;
   if (batches > namespaces) return `Saved in ${formatNumber(batches)} batches of up to 128 keys. Each batch is atomic.`;
   return batches > 1 ? 'Each environment is saved atomically, in this order.' : 'Saved together, or not at all.';
 }
@@ -212,21 +250,18 @@ function ReviewBody({
   readonly groups: readonly EditBatch[];
   readonly source: ReactNode;
 }): ReactElement {
+  // A long diff must scroll by keyboard too.
+  const scrolls = (className: string) => ({ tabIndex: 0, className: cx(PANE, className) });
   return (
-    <div
-      // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- a long diff must scroll by keyboard too
-      tabIndex={0}
-      className={cx(
-        'scroll-thin relative grid min-h-0 flex-1 grid-cols-1 gap-4 overflow-auto p-4 -outline-offset-2',
-        split && 'lg:grid-cols-2',
-      )}
-    >
+    <div {...(split ? { className: 'flex min-h-0 flex-1' } : scrolls('gap-4'))}>
       {source === undefined ? null : (
-        <fieldset disabled={locked} className="flex min-w-0 flex-col gap-3">
-          {source}
-        </fieldset>
+        <div className={cx(split && PANE, 'group-data-[step=diff]/review:hidden')}>
+          <fieldset disabled={locked} className="flex min-w-0 flex-col gap-3">
+            {source}
+          </fieldset>
+        </div>
       )}
-      <div className="flex flex-col gap-3 empty:hidden">
+      <div {...(split ? scrolls('gap-3 group-data-[step=fields]/review:hidden') : { className: 'flex flex-col gap-3 empty:hidden' })}>
         {resolution.isLoading ? (
           <SkeletonLines lines={3} />
         ) : (

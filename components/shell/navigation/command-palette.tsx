@@ -18,6 +18,8 @@ export interface Command {
   /** Line of a value that contains the text, if the name of the command does not. */
   readonly line?: string | undefined;
   readonly Icon: LucideIcon;
+  /** Whether it replaces the palette with a dialog, which calls `onClose` in the end. */
+  readonly continues?: boolean;
   readonly run: () => void;
 }
 
@@ -41,12 +43,7 @@ export function CommandPalette({ groups, query, onQuery, looking, onClose }: Com
   const field = useRef<HTMLInputElement>(null);
   return (
     <CSPProvider nonce={useNonce()}>
-      <Dialog.Root
-        open
-        onOpenChange={(open) => {
-          if (!open) onClose();
-        }}
-      >
+      <Dialog.Root open onOpenChange={onClose}>
         <Dialog.Portal>
           <Dialog.Backdrop className="fixed inset-0 z-40 bg-black/45" />
           <Dialog.Popup
@@ -86,7 +83,7 @@ export function CommandPalette({ groups, query, onQuery, looking, onClose }: Com
                           key={item.id}
                           value={item}
                           onClick={() => {
-                            onClose();
+                            if (item.continues !== true) onClose();
                             item.run();
                           }}
                           className="flex min-h-9 cursor-pointer items-center gap-3 rounded-md px-2.5 py-1 text-sm outline-none select-none data-highlighted:bg-accent-wash data-highlighted:text-accent"

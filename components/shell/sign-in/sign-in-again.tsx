@@ -38,15 +38,7 @@ export function SignInAgain({ open, onDone }: { readonly open: boolean; readonly
   const Form = isLocal ? PasswordForm : SignInForm;
   const field = useRef<HTMLInputElement>(null);
   return (
-    <Dialog
-      open={open}
-      onOpenChange={(next) => {
-        if (!next) onDone();
-      }}
-      title="Signed out"
-      description={SESSION_ENDED}
-      initialFocus={field}
-    >
+    <Dialog open={open} onOpenChange={() => onDone()} title="Signed out" description={SESSION_ENDED} initialFocus={field}>
       <DialogBody className="flex flex-col gap-4">
         {session.issuer !== undefined && !isLocal ? (
           <a href="/api/v1/session/start" target="_blank" rel="noreferrer" className={buttonStyle({ look: 'plain', size: 'lg' })}>

@@ -36,11 +36,11 @@ function useOutage(namespaces: readonly string[] = []): string | null {
   return group === undefined ? null : `group ${group} has no leader`;
 }
 
-/** Says before a save that it will fail. It disables nothing, because a save outlasts an election. */
+/** Says before a save that it will fail, unless an error stands above. It disables nothing, because a save outlasts an election. */
 export function OutageNotice({ namespaces }: { readonly namespaces?: readonly string[] | undefined }): ReactElement | null {
   const cause = useOutage(namespaces);
   return cause === null ? null : (
-    <Notice look="warn" live="polite" title={`Cannot save: ${cause}`}>
+    <Notice className="[[role=alert]~&]:hidden" look="warn" live="polite" title={`Cannot save: ${cause}`}>
       What you have entered is kept. Save it when this notice has gone.
     </Notice>
   );

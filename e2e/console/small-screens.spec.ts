@@ -1,0 +1,150 @@
+import type { Page } from '@playwright/test';
+import { paths } from '../../components/shell/paths.ts';
+import { ConfigPages } from '../pages/config-pages.ts';
+import { EntryPage } from '../pages/entry-page.ts';
+import { ServicePage } from '../pages/service-page.ts';
+import { Shell } from '../pages/shell.ts';
+import { expectDialogFits, MODAL, SMALL_VIEWPORTS } from '../support/dialog-fit.ts';
+import { expect, expectAccessible, test } from '../support/fixtures.ts';
+import { RequestPage } from '../pages/request-page.ts';
+
+const [LAPTOP, PHONE] = SMALL_VIEWPORTS;
+
+async function fitsAndCloses(page: Page): Promise<void> {
+  await expectDialogFits(page);
+  await page
+    .locator(MODAL)
+    .getByRole('button', { name: /^(?:Cancel|Close)$/ })
+    .last()
+    .click();
+  await expect(page.locator(MODAL)).toHaveCount(0);
+}
+
+test('a new key from the palette shows its diff beside the fields, and on a phone before it is saved', async ({ as, api, namespace }) => {
+  for (const name of ['dev', 'staging', 'prod']) await api.fill(`${namespace}/${name}`, { pool: 5 });
+  const page = await as('editor', { at: paths.service(namespace) });
+  const { dialog, save, review } = new ServicePage(page);
+  await page.setViewportSize(LAPTOP);
+  await expect(new Shell(page).strip).toContainText('live');
+  await page.keyboard.press('Control+k');
+  await page.getByRole('option', { name: `New key in ${namespace}` }).click();
+  await expect(dialog.getByLabel('Key', { exact: true })).toBeFocused();
+  await page.keyboard.type('retries');
+  await dialog.getByLabel('Value in dev').pressSequentially('3');
+  const prod = dialog.getByRole('list', { name: `Changes in ${namespace}/prod` });
+  await expect(prod).toBeInViewport({ ratio: 1 });
+  await expectAccessible(page, 'dialog');
+
+  await page.setViewportSize(PHONE);
+  await expect(save).toHaveCount(0);
+  await review.dblclick();
+  await dialog.getByRole('button', { name: 'Back' }).click();
+  await dialog.getByLabel('Value in prod').fill('4');
+  await dialog.getByLabel('Key', { exact: true }).press('Enter');
+  await expect(prod).toBeInViewport();
+  await expectAccessible(page, 'dialog');
+  await save.click();
+  await expect(dialog).toHaveCount(0);
+  expect(await api.values(`${namespace}/dev`)).toMatchObject({ retries: '3' });
+  expect(await api.entry(`${namespace}/prod`, 'retries')).toMatchObject({ value: '4', revision: 1 });
+});
+
+test('a phone shows the values of a comparison and of deleted keys', async ({ as, api, namespace }) => {
+  const [dev, prod] = [`${namespace}/dev`, `${namespace}/prod`];
+  await api.fill(dev, { 'storage/primary-region': 'north', gone: 'west' });
+  await api.fill(prod, { 'storage/primary-region': 'south' });
+  await api.client.config.delete(dev, 'gone');
+  const page = await as('editor', { at: paths.deleted(dev) });
+  await page.setViewportSize(PHONE);
+  await expect(page.getByText('west', { exact: true })).toBeInViewport();
+  await page.goto(paths.compare(dev, prod));
+  for (const value of ['north', 'south']) await expect(page.getByText(value, { exact: true })).toBeInViewport();
+  await expectAccessible(page);
+  await page.getByRole('button', { name: 'region: Different' }).click();
+  await expectDialogFits(page);
+});
+
+test('a phone shows both versions of a conflict', async ({ as, api, namespace }) => {
+  const lines = (who: string): string => [1, 2, 3].map((line) => `${who} ${line}`).join('\n');
+  await api.fill(namespace, { text: lines('base') });
+  const entry = new EntryPage(await as('editor'));
+  await entry.open(namespace, 'text');
+  await entry.replaceValue(lines('mine'));
+  await entry.reviewButton.click();
+  await expect(entry.save).toBeEnabled();
+  await entry.page.route('**/api/v1/namespaces/**', async (route) => {
+    if (route.request().method() !== 'GET' && !route.request().url().includes('dryRun'))
+      await api.fill(namespace, { text: lines('theirs') });
+    await route.continue();
+  });
+  await entry.save.click();
+  await entry.page.setViewportSize(PHONE);
+  for (const who of ['theirs', 'mine'])
+    await expect(entry.review.locator('fieldset pre', { hasText: who })).toBeInViewport({ ratio: 0.98 });
+  await expectDialogFits(entry.page);
+});
+
+test('the rarer dialogs of a namespace and a request fit', async ({ as, api, namespace }) => {
+  await api.fill(namespace, { pool: 5 });
+  const page = await as('admin', { at: paths.namespace(namespace) });
+  for (const action of ['Duplicate', 'Rename']) {
+    await new ConfigPages(page).choose(action);
+    await page.getByLabel('New path').fill(`${namespace}-2`);
+    await expect(page.getByRole('list', { name: `Changes in ${namespace}-2` })).toBeVisible();
+    await fitsAndCloses(page);
+  }
+  await api.client.policies.put(namespace, { restricted: ['pin'] });
+  const operations = [{ op: 'put', key: 'pin', value: '1234' } as const, { op: 'delete', key: 'pool' } as const];
+  const { data: request } = await api.client.changeRequests.create(namespace, { title: 'Add a PIN', operations });
+  const reviewer = await as('admin', { at: paths.request(request) });
+  for (const action of ['Comment', 'Reveal', 'Edit value']) {
+    await new Shell(reviewer).act('pin', action);
+    if (action === 'Edit value') await expect(reviewer.locator('.cm-content')).toBeFocused();
+    await fitsAndCloses(reviewer);
+  }
+  await api.fill(namespace, { pool: 6 });
+  await reviewer.getByRole('button', { name: 'Resolve pool' }).click();
+  await fitsAndCloses(reviewer);
+  await api.client.changeRequests.close(request, { iteration: 1 });
+  await api.client.policies.delete(namespace);
+});
+
+test('the buttons of a request stay while its instances are out of reach, and the dialogs of a rollout fit', async ({
+  as,
+  api,
+  namespace,
+}) => {
+  const { changeRequests, policies } = api.client;
+  await api.fill(namespace, { pool: 5 });
+  const view = await api.client.subscribe(namespace, { apply: () => undefined, service: 'web', fallback: true });
+  try {
+    await expect.poll(async () => (await changeRequests.previewRollout(namespace)).data.instances).toBe(1);
+    const operations = ['a', 'b', 'c'].map((key) => ({ op: 'put' as const, key, value: '1' }));
+    const { data } = await changeRequests.create(namespace, { title: 'Three keys', operations });
+    const page = await as('admin', { at: paths.request(data) });
+    const request = new RequestPage(page);
+    await request.button('Roll out gradually').click();
+    const dialog = page.locator(MODAL);
+    await expect(dialog).toContainText(/3 changes.*1 instance can take part/);
+    await expectDialogFits(page);
+    await page.route(/\/rollout(?:\?|$)/, async (route) => {
+      const response = await route.fetch();
+      await route.fulfill({ response, json: { ...((await response.json()) as object), instances: 0, coverage: undefined } });
+    });
+    await changeRequests.comment(data, { iteration: 1, text: 'Refreshes the page' });
+    await expect(dialog).not.toContainText('1 instance can take part');
+    await request.button('Cancel').click();
+    await expect(page.getByRole('group', { name: 'Actions' }).getByRole('button')).toHaveText(['Roll out gradually', 'Publish', '']);
+    await page.unrouteAll({ behavior: 'wait' });
+
+    await policies.put(namespace, { rollout: { required: true, bake: '10m' } }, { confirm: true });
+    await changeRequests.publish(data, { iteration: 1, rollout: {} });
+    await expect(request.button('Pause')).toBeVisible();
+    await request.choose('Advance');
+    await fitsAndCloses(page);
+    await changeRequests.close(data, { iteration: 1 });
+    await policies.delete(namespace);
+  } finally {
+    view.close();
+  }
+});
