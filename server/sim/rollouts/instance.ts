@@ -21,7 +21,7 @@ import { type Child, containers } from './system/modules.ts';
 
 export interface InstanceListener extends ProgramListener {
   /** A node has responded to its request for a permit, which was sent at `sentMs`. */
-  readonly onPermit: (program: Program, state: string, sentMs: number) => void;
+  readonly onPermit: (program: Program, status: string, state: string, sentMs: number) => void;
   /** It has reported that the values with which it was serving work. */
   readonly onWorked: (program: Program, values: Values, digest: string) => void;
   /** Its agent has responded to a read without a requirement. */
@@ -146,7 +146,7 @@ export class Instance implements Link {
       const line = `permit: ${status} ${values} -> ${state}`;
       if (line !== logged) this.#log(line);
       logged = line;
-      this.#listener.onPermit(this.program, state, sentMs);
+      this.#listener.onPermit(this.program, status, state, sentMs);
       if (served !== null && (status === 'healthy' || status === 'proven')) this.#listener.onWorked(this.program, served, values);
       return { ...answer, text: async () => text };
     };

@@ -34,8 +34,10 @@ const namesOf = (programs: readonly Program[]): string => programs.map(({ pod })
 interface Past {
   /** The published values that it lacked, each time that it was told that it is held back. */
   readonly held: { readonly values: Values; readonly atMs: number }[];
-  /** What it ran before its present candidates. */
-  before: { readonly values: Values; readonly atMs: number } | null;
+  /** What it ran before its present candidates, and what it got with the first of them. */
+  before: { readonly values: Values; readonly next: Values; readonly atMs: number } | null;
+  /** When it last got a permit that it had waited for. */
+  grantedMs: number;
 }
 
 export class Promises {
@@ -82,10 +84,11 @@ export class Promises {
       kernel().fail(`availability: ${name} is stopped while these are down: ${namesOf(down)}`);
   }
 
-  onPermit(program: Program, state: string, sentMs: number): void {
+  onPermit(program: Program, status: string, state: string, sentMs: number): void {
     const { history, network } = this.#fleet;
     const { namespace, ignores } = program.pod.service;
     const published = history.published(namespace);
+    if (state === 'granted' && status !== 'switching') this.#pastOf(program).grantedMs = kernel().nowMs;
     // Otherwise the request may be about other values.
     const isCurrent = describe(published) === describe(history.published(namespace, sentMs - TRANSIT_MS)) && !network.wasDisturbed(sentMs);
     if (state !== 'held' || !isCurrent) return;
@@ -182,7 +185,7 @@ export class Promises {
     if (held !== undefined) kernel().fail(`hold: ${name} was held back from ${describe(held.values)}, and gets that without a release`);
   }
 
-  /** A rejection returns an instance to what it ran before, apart from what has been published since. */
+  /** A rejection returns an instance to what it ran before, apart from the writes that have reached it since. */
   #checkReturn(program: Program, values: Values): void {
     const { history } = this.#fleet;
     const { name, service } = program.pod;
@@ -190,15 +193,18 @@ export class Promises {
     const { before } = past;
     const running = program.values ?? {};
     if (this.#candidatesIn(program, values).length > 0) {
-      past.before ??= { values: running, atMs: kernel().nowMs - lagMs(service) };
-      if (this.#candidatesIn(program, running).length === 0) past.before = { values: running, atMs: kernel().nowMs - lagMs(service) };
+      if (before === null || this.#candidatesIn(program, running).length === 0)
+        past.before = { values: running, next: values, atMs: kernel().nowMs - lagMs(service) };
       return;
     }
     past.before = null;
     if (before === null || !program.isHarmed || this.#candidatesIn(program, running).length === 0) return;
-    if (this.harmOf(program.pod, before.values) !== null) return;
+    // One that has waited for its permit follows a rollback, and has not rejected anything.
+    if (past.grantedMs > program.takenMs || this.harmOf(program.pod, before.values) !== null) return;
     const isSkipped = ([key, value]: [string, string]): boolean =>
-      value !== before.values[key] && history.publishedMs(service.namespace, key, value) < before.atMs;
+      value !== before.values[key] &&
+      before.next[key] !== before.values[key] &&
+      history.publishedMs(service.namespace, key, value) < before.atMs;
     if (this.harmOf(program.pod, Object.fromEntries(Object.entries(values).filter(isSkipped))) !== null)
       kernel().fail(`return: ${name} ran ${describe(before.values)} before its candidate, and returns to ${describe(values)}`);
   }
@@ -259,7 +265,7 @@ export class Promises {
   }
 
   #pastOf(program: Program): Past {
-    const past = this.#pasts.get(program) ?? { held: [], before: null };
+    const past = this.#pasts.get(program) ?? { held: [], before: null, grantedMs: -Infinity };
     this.#pasts.set(program, past);
     return past;
   }

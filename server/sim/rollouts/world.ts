@@ -59,7 +59,7 @@ class World implements Fleet {
     const listener: InstanceListener = {
       harmOf: (pod, values) => promises.harmOf(pod, values),
       onInterrupt: (program) => promises.onInterrupt(program),
-      onPermit: (program, state, sentMs) => promises.onPermit(program, state, sentMs),
+      onPermit: (...response) => promises.onPermit(...response),
       onWorked: (program, values, digest) => promises.onWorked(program, values, digest),
       onRead: (instance, reply, values) => checkRead(this.history, instance, reply, values),
       onValues: (program, values) => {
