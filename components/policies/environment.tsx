@@ -2,7 +2,7 @@
 
 import { ShieldCheck } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
-import { createContext, useCallback, useContext, useMemo } from 'react';
+import { createContext, useContext, useMemo } from 'react';
 import type { PolicyContent, PolicyInForce, SchemaRule } from '../../lib/contract/policy.ts';
 import { policiesOfKeys, policyInForce, reviewInForce, schemasOfKey } from '../../lib/contract/policy.ts';
 import { rolloutInForce } from '../../lib/contract/rollouts.ts';
@@ -13,10 +13,26 @@ export type Policies = ReadonlyMap<string, PolicyContent>;
 
 const none: Policies = new Map();
 const Context = createContext(none);
+const PolicyOf = createContext((namespace: string): PolicyInForce => policyInForce(namespace, () => undefined));
+
+/** Resolves each namespace once, because every cell of a table asks for it. */
+function resolver(policies: Policies): (namespace: string) => PolicyInForce {
+  const known = new Map<string, PolicyInForce>();
+  return (namespace) => {
+    const policy = known.get(namespace) ?? policyInForce(namespace, (path) => policies.get(path));
+    known.set(namespace, policy);
+    return policy;
+  };
+}
 
 /** Provides the policies of all paths to components that show or change parts of a namespace. */
 export function EnvironmentProvider({ policies, children }: { readonly policies: Policies; readonly children: ReactNode }): ReactElement {
-  return <Context value={policies}>{children}</Context>;
+  const policyOf = useMemo(() => resolver(policies), [policies]);
+  return (
+    <Context value={policies}>
+      <PolicyOf value={policyOf}>{children}</PolicyOf>
+    </Context>
+  );
 }
 
 /**
@@ -30,8 +46,7 @@ export function useEnvironment(namespace: string): PolicyInForce {
 
 /** Like `useEnvironment`, for components that deal with several namespaces. */
 export function usePolicyOf(): (namespace: string) => PolicyInForce {
-  const policies = useContext(Context);
-  return useCallback((namespace) => policyInForce(namespace, (path) => policies.get(path)), [policies]);
+  return useContext(PolicyOf);
 }
 
 /** Returns the policies of all paths. */

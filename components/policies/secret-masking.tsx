@@ -3,6 +3,8 @@
 import { Eye, EyeOff } from 'lucide-react';
 import { type ReactElement, type ReactNode, createContext, useContext, useMemo, useState } from 'react';
 import { isSecretKey, type Masks, secretFinder, secretsOf } from '../../lib/contract/secrets.ts';
+import { groupBy } from '../../lib/kernel/group-by.ts';
+import { incrementalFilter } from '../../lib/kernel/incremental-filter.ts';
 import { buttonStyle } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { useEnvironment, usePolicyOf } from './environment.tsx';
@@ -34,23 +36,6 @@ export interface ListedValue {
 
 const Listed = createContext<ReadonlyMap<string, Masks>>(new Map());
 
-/** Returns a function that finds the masks of each namespace in a list. Of a list that has only grown, it examines the new part. */
-function secretScanner(policyOf: (namespace: string) => Masks): (entries: readonly ListedValue[]) => ReadonlyMap<string, Masks> {
-  const found = new Map<string, { readonly policy: Masks; readonly secrets: string[] }>();
-  let scanned: readonly ListedValue[] = [];
-  return (entries) => {
-    const hasGrown = scanned.every((entry, at) => entry === entries[at]);
-    if (!hasGrown) found.clear();
-    for (const entry of entries.slice(hasGrown ? scanned.length : 0)) {
-      const own = found.get(entry.namespace) ?? { policy: policyOf(entry.namespace), secrets: [] };
-      found.set(entry.namespace, own);
-      own.secrets.push(...secretsOf(own.policy, entry));
-    }
-    scanned = entries;
-    return new Map(Array.from(found, ([name, { policy, secrets }]) => [name, { ...policy, containsSecret: secretFinder(secrets) }]));
-  };
-}
-
 /** Makes its children mask also those values that contain a secret among `entries`. */
 export function SecretsAmong({
   entries,
@@ -60,8 +45,17 @@ export function SecretsAmong({
   readonly children: ReactNode;
 }): ReactElement {
   const policyOf = usePolicyOf();
-  const scan = useMemo(() => secretScanner(policyOf), [policyOf]);
-  const masks = useMemo(() => scan(entries), [scan, entries]);
+  const scan = useMemo(() => incrementalFilter((one: ListedValue) => secretsOf(policyOf(one.namespace), one).length > 0), [policyOf]);
+  const secrets = useMemo(() => scan(entries), [scan, entries]);
+  const masks = useMemo(() => {
+    const byNamespace = groupBy(secrets, ({ namespace }) => namespace);
+    return new Map(
+      Array.from(byNamespace, ([namespace, own]) => [
+        namespace,
+        { ...policyOf(namespace), containsSecret: secretFinder(own.map(({ value = '' }) => value)) },
+      ]),
+    );
+  }, [policyOf, secrets]);
   return <Listed value={masks}>{children}</Listed>;
 }
 

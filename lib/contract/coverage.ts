@@ -21,8 +21,10 @@ export function isBelow(path: string, namespace: string, key: string = ''): bool
 /** Returns the paths whose policies cover a namespace, or one of its entries. The nearest comes first, and the whole cluster last. */
 export function policyPaths(namespace: string, key: string = ''): readonly string[] {
   const folders = (path: string): readonly string[] => {
-    const segments = path.split('/', NAMESPACE_SEGMENTS_MAX + 1).slice(0, -1);
-    return segments.map((_, at) => segments.slice(0, segments.length - at).join('/'));
+    const found: string[] = [];
+    for (let end = path.indexOf('/'); end >= 0 && found.length < NAMESPACE_SEGMENTS_MAX; end = path.indexOf('/', end + 1))
+      found.push(path.slice(0, end));
+    return found.toReversed();
   };
   return [...new Set([...(namespace === ROOT_NAMESPACE ? folders(key) : []), ...folders(`${namespace}/${key}`), ''])];
 }

@@ -3,7 +3,7 @@
 import { ArrowDown, ArrowUp } from 'lucide-react';
 import { useRouter } from 'next/navigation';
 import type { ComponentProps, ReactElement, ReactNode } from 'react';
-import { memo, useCallback, useEffect, useMemo, useRef } from 'react';
+import { memo, useCallback, useEffect, useLayoutEffect, useMemo, useRef } from 'react';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { formatNumber } from '../../ui/format.ts';
 import type { ListedEntry } from '../queries/entries.ts';
@@ -83,16 +83,19 @@ export function EntriesTable({
   // With Shift, all rows from the one selected last to the current one are selected.
   const anchor = useRef<number | null>(null);
   const onChoose = selection?.onChoose;
+  // As a dependency of `choose`, the rows would all be rendered again whenever a page arrives.
+  const latestRows = useRef(rows);
+  useLayoutEffect(() => void (latestRows.current = rows), [rows]);
   const choose = useCallback(
     (index: number, on: boolean, range: boolean): void => {
       const from = range && anchor.current !== null ? anchor.current : index;
       anchor.current = index;
       onChoose?.(
-        rows.slice(Math.min(from, index), Math.max(from, index) + 1).map(({ key }) => key),
+        latestRows.current.slice(Math.min(from, index), Math.max(from, index) + 1).map(({ key }) => key),
         on,
       );
     },
-    [rows, onChoose],
+    [onChoose],
   );
 
   const { windowed, tabbable, onFocus, onKeyDown } = useRowKeys({

@@ -31,6 +31,7 @@ import { SelectedEntries } from './selected-entries.tsx';
 import { useSelection } from './use-selection.ts';
 import { useTableView } from './use-table-view.ts';
 import { inKeyOrder } from '../../../lib/contract/inheritance.ts';
+import { incrementalFilter } from '../../../lib/kernel/incremental-filter.ts';
 import { type Inherited, InheritedNotices, InheritedProvider, useInheritedIn } from '../../inheritance/inherited.tsx';
 import { usePolicies } from '../../policies/environment.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
@@ -64,7 +65,8 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
   const inherited = useInheritedIn([namespace]);
   const offered = list.data !== undefined && !list.hasNextPage ? inherited.entries : null;
   const all = useMemo(() => withInherited(namespace, loaded, offered), [namespace, loaded, offered]);
-  const entries = useMemo(() => matching(all, deferredFilter), [all, deferredFilter]);
+  const matching = useMemo(() => incrementalFilter(({ key }: ListedEntry) => key.toLowerCase().includes(deferredFilter)), [deferredFilter]);
+  const entries = useMemo(() => matching(all), [matching, all]);
   const { inherits, sharedWith } = usePolicies().get(namespace) ?? {};
   const state = readState(list, entriesFailure);
   const missing = readState(about, aboutFailure).failure?.code === 'namespace-not-found';
@@ -152,10 +154,6 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
       <VersionLine read={list.data?.pages[0]?.meta} namespaces={[namespace]} />
     </InheritedProvider>
   );
-}
-
-function matching(all: readonly ListedEntry[], filter: string): readonly ListedEntry[] {
-  return filter === '' ? all : all.filter(({ key }) => key.toLowerCase().includes(filter));
 }
 
 function withInherited(namespace: string, own: readonly ListedEntry[], inherited: Inherited['entries'] | null): readonly ListedEntry[] {
