@@ -87,7 +87,7 @@ export const RolloutControl = z
     }).optional(),
     immediate: z.boolean().optional().meta({
       description:
-        'All instances return at once, regardless of `maxUnavailable`, except to a held write. Also for a rollback that is under way',
+        'All instances return at once, regardless of `maxUnavailable`, except to a held write or a paced write of another namespace. Also for a rollback that is under way',
     }),
   })
   .refine(({ action, immediate }) => action === 'rollback' || immediate === undefined, 'only rollback takes immediate')

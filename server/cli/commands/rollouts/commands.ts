@@ -71,7 +71,7 @@ export const rolloutCommands: readonly Declaration[] = [
         usage: 'rollback <namespace> [number]',
         description: 'return all instances to the published values, healthy ones in batches',
         kind: 'write',
-        options: [['--immediate', 'restart all at once, unless a write is held; also if the rollback is under way']],
+        options: [['--immediate', 'restart at once all that await no write; also if the rollback is under way']],
         examples: ['rollout rollback shop/prod 1', 'rollout rollback shop/prod --immediate'],
         load: async () => (await import('./rollouts.ts')).control('rollback'),
       },
