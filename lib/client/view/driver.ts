@@ -197,6 +197,7 @@ export class ViewDriver {
   }
 
   #reload(snapshot: Snapshot, keepsChecks: boolean): void {
+    if (snapshot.rollout === undefined && this.#options.apply !== undefined) this.#parts.layers.revokeAcceptance();
     if (keepsChecks) this.#monitor.suspend();
     else this.#monitor.stop();
     void this.#apply(snapshot);

@@ -176,6 +176,10 @@ export class Layers {
     return snapshot.rollout.id.split(ID_SEPARATOR).flatMap((id) => this.#all.flatMap(({ candidate }) => candidate.trial(id) ?? []));
   }
 
+  revokeAcceptance(): void {
+    for (const { candidate } of this.#all) candidate.trial(candidate.id ?? '')?.revoke();
+  }
+
   decline(id: string, why: RejectionReason | 'unaffected' | 'left', failure?: Failure): void {
     for (const part of id.split(ID_SEPARATOR)) for (const { candidate } of this.#all) candidate.decline(part, why, failure);
     this.#withdraw();

@@ -54,6 +54,13 @@ export class Trial {
     if (this.#failure === null) void this.#report();
   }
 
+  /** The program has returned to other values, so the bake time starts again with the next `accept`. */
+  revoke(): void {
+    if (!this.#isAccepted) return;
+    this.#isAccepted = false;
+    void this.#report();
+  }
+
   setFailing(failure: Failure | null): void {
     const hasChanged = (failure === null) !== (this.#failure === null);
     this.#failure = failure;

@@ -201,6 +201,11 @@ export class View {
     this.#driver.accept(snapshot, usage);
   }
 
+  /** Reports that the program no longer has the candidate that it has accepted. The bake time starts again with the next `accept`. */
+  revokeAcceptance(): void {
+    this.#layers.revokeAcceptance();
+  }
+
   /** Reports what the program uses, without saving anything. */
   report(usage: UsageReport): void {
     this.#layers.report(usage);

@@ -24,6 +24,8 @@ export interface InstanceListener extends ProgramListener {
   readonly onPermit: (program: Program, status: string, state: string, sentMs: number) => void;
   /** It has reported that the values with which it was serving work. */
   readonly onWorked: (program: Program, values: Values, digest: string) => void;
+  /** It reports that it works with the candidate of a rollout. */
+  readonly onAccepted: (program: Program, id: string) => void;
   /** Its agent has responded to a read without a requirement. */
   readonly onRead: (instance: Instance, reply: Reply, values: Values) => void;
 }
@@ -131,13 +133,15 @@ export class Instance implements Link {
     this.#onExit();
   }
 
-  /** Shows the checks what the cluster says about permits. */
+  /** Shows the checks its reports, and what the cluster says about permits. */
   #watched(fetch: Fetch): Fetch {
     let logged = '';
     return async (url, init) => {
       const sentMs = kernel().nowMs;
       const served = this.program.isServing ? this.program.values : null;
       if (url.endsWith('/permits') && init.body?.includes('"stopped"') === true) this.program.hasReportedExit = true;
+      if (url.endsWith('/readers') && init.body?.includes('"accepted"') === true)
+        this.#listener.onAccepted(this.program, (JSON.parse(init.body) as { readonly rollout: string }).rollout);
       const answer = await fetch(url, init);
       if (!url.endsWith('/permits') || answer.status !== 200) return answer;
       const text = await answer.text();

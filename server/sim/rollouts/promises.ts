@@ -103,6 +103,13 @@ export class Promises {
     this.#worked.set(`${pod.service.name} ${describe(values)}`, digest);
   }
 
+  /** A bake counts only the time in which the program has the candidate. */
+  onAccepted({ pod, values, takenMs }: Program, id: string): void {
+    const rollout = this.#fleet.history.active.find(({ head }) => head.id === id);
+    if (rollout === undefined || values?.[rollout.key] === rollout.value || takenMs === kernel().nowMs) return;
+    kernel().fail(`bake: ${pod.name} reports that ${rollout.value} works, and has ${describe(values ?? {})}`);
+  }
+
   onValues(program: Program, values: Values): void {
     this.#checkHeld(program, values);
     this.#checkReturn(program, values);
@@ -120,7 +127,10 @@ export class Promises {
     if (head.state === 'paused' && !this.#isTrue(code, pods)) kernel().fail(`cause: ${value} is paused, and this is not so: ${text}`);
     if (head.state !== 'rolled-back' || (code !== 'rejected' && code !== 'silent' && code !== 'timeout')) return;
     if (code === 'silent' && this.#fleet.network.hadOutage(kernel().nowMs - SILENT_MS, LOSS_MS)) return;
-    if (!pods.some((pod) => this.#isSuspect(pod, selectedMs.get(pod.name) ?? 0) || this.harmOf(pod, { [rollout.key]: value }) !== null))
+    // The successor of a silent process has the same name, and may have been selected meanwhile.
+    const heardMs = /sent no report|stopped reporting/.test(text) ? kernel().nowMs - SILENT_MS : Infinity;
+    const sinceMs = ({ name }: Pod): number => Math.min(selectedMs.get(name) ?? 0, heardMs);
+    if (!pods.some((pod) => this.#isSuspect(pod, sinceMs(pod)) || this.harmOf(pod, { [rollout.key]: value }) !== null))
       kernel().fail(`blame: ${value} does no harm there, and is rolled back: ${text}`);
   }
 

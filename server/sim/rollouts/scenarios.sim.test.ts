@@ -122,6 +122,20 @@ test.each(['run', 'agent', 'subscribe'] as const)(
   },
 );
 
+test.each([
+  ['agent', 0, 108_000],
+  ['subscribe', 20_000, 104_000],
+] as const)("a return under %s that also leaves another rollout's candidate interrupts its bake", async (driver, startMs, rollbackMs) => {
+  const steps = {
+    [startMs]: { type: 'rollout', namespace: 'shared', key: 'broker', value: 'v1', harm: null },
+    95_000: { type: 'write', namespace: 'shop', key: 'pool', value: 'v2', harm: null },
+    95_500: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v3', harm: null },
+    [rollbackMs]: { type: 'rollback', namespace: 'shop', immediate: false },
+  } as const;
+  const startsOf = await play({ ...oneStage(scenarioOf(steps, { driver, startMs: 7000, size: 2 })), inherits: true });
+  expect(startsOf('web-1').slice(-2)).toEqual(['broker=v0 mode=v0 pool=v0', 'broker=v1 mode=v0 pool=v2']);
+});
+
 test('an immediate rollback gets past the hold of a rollback, also to a write that an instance has skipped', async () => {
   const steps = {
     0: { type: 'write', namespace: 'shop', key: 'mode', value: 'v1', harm: null },

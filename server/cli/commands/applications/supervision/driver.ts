@@ -210,6 +210,8 @@ export class Driver {
     const { source, workload } = this.#options;
     const signal = this.#endRound();
     if (this.#state.permit !== null) this.#changedAtMs = performance.now();
+    // The return from one rollout can also leave the candidate of another.
+    if (wanted.candidate === undefined) for (const view of source.views.values()) view.revokeAcceptance();
     if (isNew && this.#options.fallback) source.saved.trial.begin(wanted, { source: 'program' });
     if (fallback !== null) source.reportFallback(workload.usage(wanted), fallback);
     if (type === 'reload') return void this.#retry(async () => workload.reload(wanted, signal), 'loaded', signal);
