@@ -15,6 +15,7 @@ export interface Rollout {
   head: RolloutHead;
   /** When an instance of each name was last selected. */
   readonly selectedMs: Map<string, number>;
+  readonly firstSelectedMs: Map<string, number>;
   /** When a later stage first selected an instance. */
   firstStageEndMs?: number;
 }
@@ -128,6 +129,7 @@ export class History {
       value: changes[0]?.value ?? '',
       head,
       selectedMs: new Map(),
+      firstSelectedMs: new Map(),
     };
     rollout.head = head;
     this.rollouts.set(head.id, rollout);
@@ -135,6 +137,7 @@ export class History {
       if (this.#selected.has(`${head.id} ${instance}`)) continue;
       this.#selected.add(`${head.id} ${instance}`);
       rollout.selectedMs.set(name, kernel().nowMs);
+      if (!rollout.firstSelectedMs.has(name)) rollout.firstSelectedMs.set(name, kernel().nowMs);
       if (stage > 1) rollout.firstStageEndMs ??= kernel().nowMs;
       kernel().log('cluster', `${rollout.value} selects ${name} in stage ${stage}`);
     }

@@ -128,9 +128,8 @@ export class Promises {
     if (head.state !== 'rolled-back' || (code !== 'rejected' && code !== 'silent' && code !== 'timeout')) return;
     if (code === 'silent' && this.#fleet.network.hadOutage(kernel().nowMs - SILENT_MS, LOSS_MS)) return;
     // The successor of a silent process has the same name, and may have been selected meanwhile.
-    const heardMs = /sent no report|stopped reporting/.test(text) ? kernel().nowMs - SILENT_MS : Infinity;
-    const sinceMs = ({ name }: Pod): number => Math.min(selectedMs.get(name) ?? 0, heardMs);
-    if (!pods.some((pod) => this.#isSuspect(pod, sinceMs(pod)) || this.harmOf(pod, { [rollout.key]: value }) !== null))
+    const sinceMs = /sent no report|stopped reporting/.test(text) ? rollout.firstSelectedMs : selectedMs;
+    if (!pods.some((pod) => this.#isSuspect(pod, sinceMs.get(pod.name) ?? 0) || this.harmOf(pod, { [rollout.key]: value }) !== null))
       kernel().fail(`blame: ${value} does no harm there, and is rolled back: ${text}`);
   }
 

@@ -34,8 +34,9 @@ const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
   'an instance that leaves is not judged by a failure that has ended': [1_500_550],
   'an instance that shuts down with a failure is not selected': [1_506_162],
   'a failure frees no permit before the report of the outage': [1_100_994],
+  'an instance that tests one rollout does not accept another whose keys it ignores': [4_500_085, 4_600_313],
   'the checks keep to the conditions of the guide': [
-    1946, 2217, 2330, 2341, 2392, 2468, 2796, 2846, 1_515_109, 3_010_479, 3_010_664, 4_300_170,
+    1946, 2217, 2330, 2341, 2392, 2468, 2796, 2846, 1_515_109, 3_010_479, 3_010_664, 4_300_170, 4_200_909,
   ],
 };
 
