@@ -24,6 +24,8 @@ export class Cluster {
   readonly log = new TestCluster({ nodes: NODES });
   /** Nodes call each other directly, so they share a process. */
   readonly process = new Process(kernel().world.random.fork('cluster'));
+  /** When the present leader took over from another. */
+  electedMs = -Infinity;
   readonly #nodes = new Map<string, Node>();
   /** One node at a time is faulty. */
   #isFaulty = false;
@@ -68,6 +70,7 @@ export class Cluster {
     log.leader = null;
     kernel().after(afterMs, this.process, () => {
       log.leader = node ?? null;
+      this.electedMs = kernel().nowMs;
       log.newTerm();
       for (const engine of log.engines) engine.leaderChanged();
       kernel().log('cluster', `${node} leads`);

@@ -2,6 +2,7 @@
 import { unavailableLimit } from '../../../lib/contract/instances.ts';
 import { HEALTH_FAILURES_MAX, REPORT_MS, type RolloutCause, SILENT_MS, planMs } from '../../../lib/contract/rollouts.ts';
 import type { HoldRow } from '../../state/types.ts';
+import type { Cluster } from './cluster.ts';
 import type { Deployment } from './deployment.ts';
 import type { History, Rollout } from './history.ts';
 import type { Network } from './network.ts';
@@ -11,6 +12,7 @@ import { kernel } from './system/kernel.ts';
 
 export interface Fleet {
   readonly scenario: Scenario;
+  readonly cluster: Cluster;
   readonly network: Network;
   readonly history: History;
   readonly deployments: readonly Deployment[];
@@ -38,6 +40,8 @@ interface Past {
   before: { readonly values: Values; readonly next: Values; readonly atMs: number } | null;
   /** When it last got a permit that it had waited for. */
   grantedMs: number;
+  /** When it sent the latest request about a permit that got a response. */
+  heardMs: number;
 }
 
 export class Promises {
@@ -68,7 +72,7 @@ export class Promises {
 
   /** No serving instance is stopped while `maxUnavailable` others are down. */
   onInterrupt(program: Program): void {
-    const { network, scenario } = this.#fleet;
+    const { cluster, network, scenario } = this.#fleet;
     const { service, name } = program.pod;
     const { nowMs } = kernel();
     const decidedMs = nowMs - lagMs(service);
@@ -78,7 +82,10 @@ export class Promises {
     const deployment = this.#deploymentOf(service);
     const isKnown = ({ seenDownMs }: Program): boolean =>
       service.driver !== 'released' && seenDownMs + TRANSIT_MS <= decidedMs && !network.wasDisturbed(decidedMs);
-    const others = deployment.programs.filter((other) => other !== program && !other.hasReportedExit);
+    // A new leader learns of a permit only from its holder.
+    const isUnheard = (other: Program): boolean =>
+      this.#pastOf(other).heardMs < cluster.electedMs && (deployment.instanceOf(other.pod)?.cutUntilMs ?? 0) > cluster.electedMs;
+    const others = deployment.programs.filter((other) => other !== program && !other.hasReportedExit && !isUnheard(other));
     const down = others.filter((other) => !other.isServing && (other.isInterrupted || isKnown(other)));
     if (down.length >= unavailableLimit(scenario.plan.maxUnavailable, this.#sizeSince(service, decidedMs - SILENT_MS)))
       kernel().fail(`availability: ${name} is stopped while these are down: ${namesOf(down)}`);
@@ -88,6 +95,7 @@ export class Promises {
     const { history, network } = this.#fleet;
     const { namespace, ignores } = program.pod.service;
     const published = history.published(namespace);
+    this.#pastOf(program).heardMs = sentMs;
     if (state === 'granted' && status !== 'switching') this.#pastOf(program).grantedMs = kernel().nowMs;
     // Otherwise the request may be about other values.
     const isCurrent = describe(published) === describe(history.published(namespace, sentMs - TRANSIT_MS)) && !network.wasDisturbed(sentMs);
@@ -202,6 +210,8 @@ export class Promises {
     const { before } = past;
     const running = program.values ?? {};
     if (this.#candidatesIn(program, values).length > 0) {
+      // One that falls ill before it is held back takes the published values without waiting.
+      if (program.pod.isIll && past.held.length === 0) return;
       if (before === null || this.#candidatesIn(program, running).length === 0)
         past.before = { values: running, next: values, atMs: kernel().nowMs - lagMs(service) };
       return;
@@ -274,7 +284,7 @@ export class Promises {
   }
 
   #pastOf(program: Program): Past {
-    const past = this.#pasts.get(program) ?? { held: [], before: null, grantedMs: -Infinity };
+    const past = this.#pasts.get(program) ?? { held: [], before: null, grantedMs: -Infinity, heardMs: 0 };
     this.#pasts.set(program, past);
     return past;
   }
