@@ -164,6 +164,26 @@ test('a newer write ends a hold once nobody waits for the failed values', async 
   expect(await audit(bed, 'restart.released')).toMatchObject([{ message: 'web may restart again: the namespace has a newer write' }]);
 });
 
+test('a hold that began while its namespace could not be read lasts until a newer write', async () => {
+  const bed = await prepared(PACED);
+  const { n } = bed;
+  await expect.poll(async () => say(bed, 'instance-1', 'requested', { values: 'good' }), { timeout: 20_000 }).toBe('granted');
+  const readIndex = vi.spyOn(n.bed.apis.cluster.engine('n1'), 'readIndex').mockResolvedValue({ kind: 'no-leader' });
+  onTestFinished(() => readIndex.mockRestore());
+  await say(bed, 'instance-1', 'failed', { failure: CRASH });
+  readIndex.mockRestore();
+  expect(n.bed.apis.cluster.engine('n1').read('default', { type: 'holds' }).data).toMatchObject([{ changedMs: null }]);
+  const checks = vi.spyOn(n.bed.apis.cluster.engine('n1'), 'scan');
+  onTestFinished(() => checks.mockRestore());
+  const passTime = async (check: () => unknown): Promise<unknown> =>
+    vi.waitFor(async () => bed.until({}).then(check), { timeout: 20_000, interval: 20 });
+  // The second look for a newer write shows that the first has not ended the hold.
+  await passTime(() => expect(checks.mock.calls.filter(([, { type }]) => type === 'namespace').length).toBeGreaterThan(1));
+  expect((await restarts(bed)).holds).toHaveLength(1);
+  await n.bed.api.put(`${n.path}/config/a`, { value: 'fixed' });
+  await passTime(async () => expect((await restarts(bed)).holds).toEqual([]));
+});
+
 test('a service that fails again after a further write is listed once, and is not announced as released', async () => {
   const bed = await held();
   const { n } = bed;

@@ -56,7 +56,7 @@ class Fleet {
   }
 
   store(): void {
-    this.coordinator.setHolds(this.coordinator.holds.map(({ hold }) => ({ ...hold, changedMs: 1 })));
+    this.coordinator.setHolds(this.coordinator.holds.map(({ hold }) => ({ ...hold, changedMs: 1, sinceMs: 2 })));
   }
 
   get causes(): readonly string[] {

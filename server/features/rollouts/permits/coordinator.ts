@@ -7,7 +7,7 @@ import { unavailableLimit } from '../../../../lib/contract/instances.ts';
 import { type HoldCause, type PermitState, holdText, isAvailability } from '../../../../lib/contract/restarts.ts';
 import { REPORT_MS, SILENT_MS } from '../../../../lib/contract/rollouts.ts';
 import { assert } from '../../../../lib/kernel/assert.ts';
-import type { Hold } from '../../../state/types.ts';
+import type { HoldRow } from '../../../state/types.ts';
 import type { Condition } from '../observation.ts';
 import { Holds, type KnownHold } from './holds.ts';
 import { type Ask, type Batch, type Verdict, isAsking } from './messages.ts';
@@ -114,7 +114,7 @@ export class Coordinator {
   }
 
   /** Takes over the holds of the replicated state. */
-  setHolds(rows: readonly Hold[]): void {
+  setHolds(rows: readonly HoldRow[]): void {
     if (this.#holds.sync(rows, this.#nowMs)) for (const pool of this.#pools.values()) this.#review(pool);
   }
 

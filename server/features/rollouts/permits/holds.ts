@@ -1,5 +1,5 @@
 /** The holds that a coordinator knows: those in the replicated state, and those on their way there. Pure. */
-import type { Hold } from '../../../state/types.ts';
+import type { Hold, HoldRow } from '../../../state/types.ts';
 import type { Ask } from './messages.ts';
 
 /** Most holds that one API key or workload can cause. */
@@ -10,7 +10,7 @@ export type NewHold = Omit<Hold, 'changedMs'>;
 export interface KnownHold {
   readonly hold: NewHold;
   /** Null until it is in the replicated state. It is enforced from the start. */
-  stored: Hold | null;
+  stored: HoldRow | null;
   /** The keys that the failed switch has changed; empty if they are unknown, as to a new coordinator. */
   readonly keys: readonly string[];
   /** When an instance was last held back by it, or else when it became known. */
@@ -43,7 +43,7 @@ export class Holds {
   }
 
   /** Takes over the replicated holds. @returns whether any has begun or ended */
-  sync(rows: readonly Hold[], nowMs: number): boolean {
+  sync(rows: readonly HoldRow[], nowMs: number): boolean {
     const stored = new Map(rows.map((row) => [keyOf(row.namespace, row), row]));
     const ended = [...this.#known].filter(([key, known]) => known.stored !== null && !stored.has(key));
     for (const [key] of ended) this.#known.delete(key);

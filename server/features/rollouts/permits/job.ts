@@ -195,6 +195,8 @@ export class PermitJob {
     if (outcome === 'outdated') return 'one of its namespaces has a newer write';
     const changedMs = await this.#changedMs(hold.namespace);
     if (changedMs === undefined || changedMs === stored?.changedMs) return null;
+    // The time of the latest write may have been unknown when the hold began.
+    if (stored?.changedMs === null && (changedMs ?? 0) <= stored.sinceMs) return null;
     // A switch in several namespaces has a hold in each, and the write has replaced the values of all.
     for (const other of this.#term?.coordinator.holds ?? [])
       if (other.hold.values === hold.values && other.hold.service === hold.service) other.outcome ??= 'outdated';

@@ -7,7 +7,7 @@ import { Permits } from '../../../../lib/client/permits.ts';
 import type { Snapshot } from '../../../../lib/client/view/state.ts';
 import { INSTANCE_HEADER } from '../../../../lib/contract/rollouts.ts';
 import type { PermitRequest } from '../../../../lib/contract/schemas/restarts.ts';
-import type { Hold } from '../../../state/types.ts';
+import type { HoldRow } from '../../../state/types.ts';
 import { PermitAgent } from './agent.ts';
 import { Coordinator } from './coordinator.ts';
 import type { Batch, BatchResponse, Claim } from './messages.ts';
@@ -24,7 +24,7 @@ function snapshot(namespace: string, revision: number): Snapshot {
 class World {
   readonly stopping = new AbortController();
   readonly agents: readonly PermitAgent[];
-  holds: readonly Hold[] = [];
+  holds: readonly HoldRow[] = [];
   isReachable = true;
   isOverloaded = false;
   requests = 0;
@@ -93,7 +93,7 @@ class World {
     if (coordinator === null) return;
     coordinator.setSizes('shop', new Map([['web', SIZE]]));
     coordinator.tick(Date.now());
-    this.holds = coordinator.holds.map(({ hold }) => ({ ...hold, changedMs: 1 }));
+    this.holds = coordinator.holds.map(({ hold }) => ({ ...hold, changedMs: 1, sinceMs: 2 }));
     coordinator.setHolds(this.holds);
   }
 
