@@ -18,7 +18,7 @@ const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
   'the permit of a withdrawn candidate covers no held values': [10_003_780],
   'a failing canary that recovers counts for its stage': [10_003_126, 10_003_327],
   'a rejection returns to a fallback, not to a write that was never fetched': [10_003_753],
-  'a fix in a source ends the hold in its consumer, and the other way round': [10_000_299, 10_005_989],
+  'a fix in a source ends the hold in its consumer, and the other way round': [10_000_299, 10_005_989, 4_703_954, 4_804_573],
   'the return from a candidate ends no hold of a write': [800_793, 900_900, 900_907, 901_121, 901_932],
   'a restart for a write beneath a candidate is not blamed on it': [700_130, 803_540],
   'an instance that never served with a candidate, or never got it, does not reject it': [803_622, 900_568, 900_869],

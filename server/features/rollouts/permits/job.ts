@@ -189,7 +189,10 @@ export class PermitJob {
     if (await this.#isCovered(known, nowMs)) return null;
     const { hold, stored, outcome, usedMs } = known;
     const unusedMs = nowMs - usedMs;
-    if (outcome === 'replaced' && unusedMs >= CHECK_MS) return 'newer values have worked';
+    if (outcome === 'replaced' && unusedMs >= CHECK_MS) {
+      this.#outdate(hold);
+      return 'newer values have worked';
+    }
     if (unusedMs < UNUSED_MS) return null;
     if (hold.kind === 'rollback') return 'no instance waits to return';
     if (outcome === 'outdated') return 'one of its namespaces has a newer write';
@@ -197,10 +200,14 @@ export class PermitJob {
     if (changedMs === undefined || changedMs === stored?.changedMs) return null;
     // The time of the latest write may have been unknown when the hold began.
     if (stored?.changedMs === null && (changedMs ?? 0) <= stored.sinceMs) return null;
-    // A switch in several namespaces has a hold in each, and the write has replaced the values of all.
-    for (const other of this.#term?.coordinator.holds ?? [])
-      if (other.hold.values === hold.values && other.hold.service === hold.service) other.outcome ??= 'outdated';
+    this.#outdate(hold);
     return 'the namespace has a newer write';
+  }
+
+  /** A switch in several namespaces has a hold in each, and a write to one replaces the values of all. */
+  #outdate({ values, service }: KnownHold['hold']): void {
+    for (const other of this.#term?.coordinator.holds ?? [])
+      if (other.hold.values === values && other.hold.service === service) other.outcome ??= 'outdated';
   }
 }
 
