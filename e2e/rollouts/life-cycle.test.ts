@@ -107,6 +107,30 @@ describe.concurrent('a held instance', () => {
     expect(held).toMatchObject([{ values: ['good', 'better', 'good'], exits: 0 }]);
   });
 
+  test('takes a fix at once when writes are no longer paced, although another is down', async ({ expect, onTestFinished }) => {
+    const web = await Deployment.open(cluster, onTestFinished);
+    const { client, namespace } = web.fleet;
+    const isListed = async (condition: 'held' | 'waiting'): Promise<unknown> =>
+      until(`one is ${condition}`, async () => (await client.restarts.status({ namespace })).data.counts[condition] === 1);
+    await client.policies.put(namespace, PACED);
+    await web.add(2, { flags: [...OFTEN, '--startup-timeout', '6s'], liveness: null });
+    await client.config.put(namespace, 'v', { value: 'errors' });
+    await isListed('held');
+    const held = web.pods.filter(({ values }) => !values.includes('errors'));
+    await web.fleet.start('better', { stages: [100], bake: 'manual' });
+    await web.fleet.until(({ counts }) => counts.accepted === 2);
+    setFault(web.reachedBy('errors'), 'fails');
+    await web.fleet.until();
+    await web.fleet.cli('rollout', 'rollback', namespace, '--immediate');
+    await isListed('held');
+
+    await client.config.put(namespace, 'v', { value: 'good' });
+    await isListed('waiting');
+    await client.policies.put(namespace, { rollout: {} });
+    await web.serve('good', held);
+    expect(held).toMatchObject([{ values: ['good', 'better', 'good'] }]);
+  });
+
   test('is told for whom it waits, also after a release', async ({ expect, onTestFinished }) => {
     const web = await Deployment.open(cluster, onTestFinished);
     const { fleet } = web;
@@ -249,6 +273,17 @@ describe.concurrent('a deployment', () => {
     await web.fleet.control('resume');
     expect(await web.fleet.until()).toMatchObject({ state: 'published' });
   });
+});
+
+test.concurrent('a program that tests its own rollout does not vouch for unused keys of a source', async ({ expect, onTestFinished }) => {
+  const web = await Deployment.open(cluster, onTestFinished);
+  const source = await Fleet.open(cluster, onTestFinished, 'broker');
+  await link(web.fleet, source);
+  await web.add(1, { flags: [...HTTP_PROBE, '--only', 'v'] });
+  await web.canaryOf('better');
+  await source.put('b1', '--bake', '1s', '--detach');
+  expect(await source.until()).toMatchObject({ state: 'paused', cause: 'unaffected' });
+  expect(web.pods).toMatchObject([{ values: ['good', 'better'] }]);
 });
 
 test.concurrent('a process that reads a source directly and through a consumer counts once', async ({ expect, onTestFinished }) => {

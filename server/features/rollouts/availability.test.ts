@@ -26,6 +26,14 @@ test('a fix reaches instances that are all failing, stage by stage', () => {
   expect([fleet.run(1), fleet.selections]).toEqual(['publish', [['web0'], ['web1'], ['web2'], ['web3']]]);
 });
 
+test('a stage is filled after its candidate has cured the instance that was selected first', () => {
+  const fleet = ill(fleetOf(2, { stages: [100], bake: 'manual' }), 'web0');
+  fleet.run(20);
+  fleet.behaviour.clear();
+  fleet.know('web0', null).run(20);
+  expect(fleet.selections.flat()).toEqual(['web0', 'web1']);
+});
+
 test('a value that fixes nothing reaches no more failing instances than the first stage asks for', () => {
   const fleet = ['web0', 'web1', 'web2', 'web3'].reduce(ill, fleetOf(4));
   expect([fleet.run(120), fleet.selections.flat()]).toEqual(['pause unhealthy', ['web0']]);

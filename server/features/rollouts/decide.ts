@@ -68,7 +68,8 @@ function observe(before: Timers | null, services: readonly Service[], excused: T
   const countableMs = hasLostNode ? nowMs + SILENT_MS : (before?.countableMs ?? nowMs + (head.selected > 0 ? RECONNECT_MS : 0));
   const quotas = new Map(
     services.map((service) => {
-      const [fixed, share] = [stage?.quotas.get(service.name), shareOf(service, service.stage, { active }, seen)];
+      // This limit lasts for the whole stage, in which excused instances may recover.
+      const [fixed, share] = [stage?.quotas.get(service.name), shareOf(service, service.stage, { active }, seen, service.excused)];
       return [service.name, fixed === undefined || nowMs < countableMs ? Math.max(fixed ?? 0, share) : fixed];
     }),
   );

@@ -17,9 +17,9 @@ export function deserted(services: readonly Service[]): readonly Service[] {
   return services.filter((service) => service.left.length > 0 && totalOf(service) === 0);
 }
 
-/** The instances of a service that a stage asks for. */
-export function shareOf(service: Service, stage: number, { active }: Pick<Timers, 'active'>, { head }: Observation): number {
-  const total = totalOf(service);
+/** The instances of a service that a stage asks for. @param more further instances to count */
+export function shareOf(service: Service, stage: number, { active }: Pick<Timers, 'active'>, { head }: Observation, more = 0): number {
+  const total = totalOf(service) + more;
   // Unaffected instances count until one accepts. Otherwise ever smaller steps would search a service that does not use the keys.
   // Unnamed instances may be of several programs, so the unaffected ones say nothing about the rest.
   const isOneProgram = hasServices(head.plan) && service.name.split('@')[0] !== UNNAMED_SERVICE;
