@@ -21,14 +21,14 @@ const RestoredNotice = sidePart(async () => (await import('./shell/reads/restore
 /** Frame of every page: the bar, the strip and important notices. */
 export function ConsoleFrame({ children }: { readonly children: ReactNode }): ReactElement {
   const { dropped, dismissDropped, reader } = useConsole();
-  const [commanding, setCommanding] = useState(false);
+  const [palette, setPalette] = useState<'commands' | 'dialog' | null>(null);
   const [typed, setTyped] = useState('');
   const close = (): void => {
-    setCommanding(false);
+    setPalette(null);
     setTyped('');
   };
 
-  useTypeAhead({ active: commanding, onType: setTyped, onClose: close });
+  useTypeAhead({ active: palette === 'commands', onType: setTyped, onClose: close });
 
   const signOut = async (atProvider = false): Promise<void> => {
     let next = paths.signIn();
@@ -50,7 +50,7 @@ export function ConsoleFrame({ children }: { readonly children: ReactNode }): Re
       </a>
       <TopBar inbox={<InboxCount />}>
         <StatusButton />
-        <PaletteButton onOpen={() => setCommanding(true)} />
+        <PaletteButton onOpen={() => setPalette((open) => open ?? 'commands')} />
         <AccountMenu onSignOut={() => void signOut()} onSignOutAtProvider={() => void signOut(true)} />
       </TopBar>
       <StatusBars />
@@ -66,9 +66,15 @@ export function ConsoleFrame({ children }: { readonly children: ReactNode }): Re
       <ReviewHost />
       <ToastHost />
       <MissingNotice />
-      {commanding ? (
+      {palette !== null ? (
         <Suspense fallback={<div aria-hidden className="fixed inset-0 z-40 bg-black/45" />}>
-          <Palette query={typed} onQuery={setTyped} onClose={close} onSignOut={() => void signOut()} />
+          <Palette
+            query={typed}
+            onQuery={setTyped}
+            onDialog={() => setPalette('dialog')}
+            onClose={close}
+            onSignOut={() => void signOut()}
+          />
         </Suspense>
       ) : null}
     </div>

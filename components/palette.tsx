@@ -56,12 +56,14 @@ const SEARCH_CHARS_MIN = 2;
 export interface PaletteProps {
   readonly query: string;
   readonly onQuery: (query: string) => void;
+  /** Called when a command replaces the palette with its dialog. */
+  readonly onDialog: () => void;
   readonly onClose: () => void;
   readonly onSignOut: () => void;
 }
 
 /** Command palette, which finds all pages and actions of the console by their names. */
-export function Palette({ query, onQuery, onClose, onSignOut }: PaletteProps): ReactElement {
+export function Palette({ query, onQuery, onDialog, onClose, onSignOut }: PaletteProps): ReactElement {
   const { reader } = useConsole();
   const router = useRouter();
   const wanted = useDeferredValue(query.trim());
@@ -81,7 +83,10 @@ export function Palette({ query, onQuery, onClose, onSignOut }: PaletteProps): R
   const valued = useInfiniteQuery({ ...searchQuery(reader, wanted, 'value', SHOWN), enabled: searching, staleTime: 5000 });
   const isSecret = useSecretKeys();
   const [addingTo, setAddingTo] = useState<readonly string[] | null>(null);
-  const actions = useActions(onSignOut, setAddingTo);
+  const actions = useActions(onSignOut, (environments) => {
+    setAddingTo(environments);
+    onDialog();
+  });
   const pages = usePages();
   if (addingTo !== null)
     return (
@@ -207,9 +212,12 @@ function useActions(onSignOut: () => void, onNewKey: (environments: readonly str
   const { choose } = useZoneChoice();
   const { status } = useLive();
   const namespace = namespaceOfPath(usePathname());
-  const [may, names = []] = [useMayIn(), useNamespaceNames()];
-  const below = namespace === null || names.includes(namespace) ? [] : environmentsOf(namespace, names);
-  const writable = (below.length > 0 || namespace === null ? below : [namespace]).filter((one) => may('editor', one));
+  const [may, names] = [useMayIn(), useNamespaceNames()];
+  const below = namespace === null || names === undefined || names.includes(namespace) ? [] : environmentsOf(namespace, names);
+  // Only the names tell a service from a namespace.
+  const writable = (below.length > 0 || namespace === null || names === undefined ? below : [namespace]).filter((one) =>
+    may('editor', one),
+  );
   const themes = { light: Sun, dark: Moon, system: SunMoon } as const;
   return [
     ...(writable.length === 0

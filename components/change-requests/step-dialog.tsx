@@ -2,7 +2,7 @@
 
 import { type ComponentProps, type ReactElement, type ReactNode, useState } from 'react';
 import { isConfmanError } from '../../lib/client/errors.ts';
-import { EditList } from '../entries/review/edit-list.tsx';
+import { EditList, Effects } from '../entries/review/edit-list.tsx';
 import { confirmDeletionLabel } from '../entries/review/strings.ts';
 import { Button } from '../ui/button.tsx';
 import { useRelated } from './use-related.tsx';
@@ -30,6 +30,7 @@ export interface StepDialogProps extends RequestProps {
 }
 
 function messageOf(error: Error): string {
+  if (lacksLeader(error)) return 'Not done: the cluster has no leader';
   const isEdited = isConfmanError(error) && error.code === 'iteration-changed';
   return isEdited ? 'This request was edited. Read its changes, then try again.' : error.message;
 }
@@ -83,22 +84,29 @@ export function EditedMeanwhile({
 
 function ResolvedChanges({ request }: Pick<RequestProps, 'request'>): ReactElement {
   const { resolution } = useRelated(request);
-  if (resolution.isLoading) return <SkeletonLines lines={2} />;
+  if (resolution.isLoading)
+    return (
+      <>
+        <ChangesIn namespace={request.namespace} />
+        <SkeletonLines lines={2} />
+      </>
+    );
   return (
     <>
       {resolution.edits.length < 2 ? null : <p className="text-xs text-ink-soft">{resolution.edits.length} changes</p>}
       <EditList namespace={request.namespace} edits={resolution.edits} />
+      <Effects resolution={resolution} />
     </>
   );
 }
 
-/** An error that was shown during an outage ends with it, because the page then shows what has become of the step. */
+/** An error about a missing leader ends with the outage. */
 export function StepError({ error }: Pick<Stepping, 'error'>): ReactElement | null {
   const isDown = useLive().status?.cluster.verdict === 'unavailable';
   const [ofOutage, setOfOutage] = useState<Error | null>(null);
   if (isDown && error !== ofOutage) setOfOutage(error);
-  if (error === null || (!isDown && error === ofOutage)) return null;
-  return <Notice look="bad" live="assertive" title={lacksLeader(error) ? 'Not done: the cluster has no leader' : messageOf(error)} />;
+  if (error === null || (!isDown && error === ofOutage && lacksLeader(error))) return null;
+  return <Notice look="bad" live="assertive" title={messageOf(error)} />;
 }
 
 export function RequiredField({ label, error, ...input }: ComponentProps<'input'> & Pick<FieldProps, 'label' | 'error'>): ReactElement {

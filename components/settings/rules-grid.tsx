@@ -92,12 +92,20 @@ export function RulesGrid(props: GridProps): ReactElement {
 
 type CellProps = GridProps & { readonly namespace: string; readonly column: Column };
 
+/** The paths below the page's that some of its rules do not bind, whether or not the grid lists them. */
+function exemptions({ path, column, drafts: { policyOf } }: CellProps, rules: readonly InForce<string>[]): readonly string[] {
+  const prefix = path === '' ? '' : `${path}/`;
+  const named = rules.flatMap(({ from }) => [policyOf(from)?.except ?? [], policyOf(from)?.review?.except ?? []].flat());
+  const lacksRule = (one: string): boolean => rules.some(({ from }) => !RULES[column](one, policyOf).some((rule) => rule.from === from));
+  return [...new Set(named)].filter((one) => one.startsWith(prefix) && lacksRule(one)).map((one) => one.slice(prefix.length));
+}
+
 function RuleCell(props: CellProps): ReactElement {
-  const { path, environments, namespace, column, drafts } = props;
+  const { path, namespace, column, drafts } = props;
   const rules = RULES[column](namespace, drafts.policyOf);
   const isUnsaved = JSON.stringify(rules) !== JSON.stringify(RULES[column](namespace, drafts.storedOf));
   const isSummary = namespace === path && rules.length > 0;
-  const exempt = isSummary ? environments.filter((one) => RULES[column](one, drafts.policyOf).length === 0).map(leafOf) : [];
+  const exempt = isSummary ? exemptions(props, rules) : [];
   const name = column === 'Approval' ? 'review' : column === 'Rollout' ? 'rollout' : null;
   const isBound = isSummary && drafts.isLoaded && name !== null && requiredAbove({ ...props, name }).length > 0;
   return (

@@ -9,6 +9,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { keys } from '../shell/queries/keys.ts';
 import { afterSteps } from '../shell/writes/after-steps.ts';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
+import { lacksLeader } from '../shell/writes/write-failure.ts';
 import { pluralize } from '../ui/format.ts';
 import { toast } from '../ui/toast.ts';
 import type { EditedPolicy, PolicyDrafts } from './use-policy-drafts.ts';
@@ -134,6 +135,8 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
       ];
       const shown = new Set(kindsOf(previews));
       const all = await queries.query({ ...dryRuns, staleTime: 0 });
+      // The previews show every other error themselves.
+      for (const { error } of all) if (error !== undefined && lacksLeader(error)) throw error;
       if (all.some(({ error }) => error !== undefined)) return;
       if (!kindsOf(all).every((kind) => shown.has(kind))) return toast({ title: 'Not saved yet: check the new findings first' });
       const lagging = new Set<string>();

@@ -52,6 +52,7 @@ test('Settings shows inherited rules with their source, and exempts one environm
   await expect(settings.unsaved).toContainText('Require approval');
   await expectAccessible(page);
   await page.getByRole('button', { name: 'Remove own rule' }).click();
+  await expect(settings.unsaved).toBeHidden();
   await expect(settings.field('Approval in qa')).toBeChecked();
   await expect(settings.field('Approval in qa')).toBeDisabled();
   await inherited.getByRole('link').click();

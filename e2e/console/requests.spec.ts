@@ -189,7 +189,7 @@ test('a reviewer rolls out from the home page in three clicks, and later sees th
     await listed.click();
     await ben.button('Approve and roll out').click();
     await expect(ben.page.getByRole('dialog')).toContainText('Reaches 1, then all 2 instances');
-    await expectDialogFits(ben.page);
+    await expectDialogFits(ben.page, { needsDiff: true });
     await ben.page.getByRole('dialog').getByRole('button', { name: 'Approve and roll out' }).click();
     await expect(ben.main).toContainText('was rolled back');
     await ben.page.goto(paths.home);

@@ -86,7 +86,7 @@ test(
       await expect(request.main.getByText('The rollout of iteration 1 was rolled back')).toHaveCount(2);
       await expect(request.main.getByText('Rolled back automatically')).toHaveCount(1);
       await request.choose('Publish anyway');
-      await expectDialogFits(page);
+      await expectDialogFits(page, { needsDiff: true });
       await expect(entry.review).toContainText('with no automatic rollback');
       expect(await api.values(namespace)).toEqual({ region: 'eu' });
 

@@ -104,6 +104,9 @@ test('an administrator signs in by link, invites a user, ends their session and 
   await expect(page.getByRole('cell', { name: /Admin\w* everywhere/ })).toBeVisible();
   const created = await ana.request.post(`${url}/api/v1/keys`, { data: { name: 'spare', role: 'admin' }, headers: { origin: url } });
   const spare = createClient({ endpoints: [url], key: ((await created.json()) as { secret: string }).secret });
+  await new Shell(page).act('ana', 'Reset password');
+  await expectDialogFits(page);
+  await click(page, 'Cancel');
   await new Shell(page).act('ana', 'Remove access');
   await expectDialogFits(page);
   await click(page, 'Remove access');

@@ -20,13 +20,13 @@ async function expectButtons(dialog: Locator, at: string): Promise<void> {
 }
 
 /** The topmost modal dialog shows its buttons and the start of its diff without scrolling; on a phone, at the latest after Review. */
-export async function expectDialogFits(page: Page): Promise<void> {
+export async function expectDialogFits(page: Page, { needsDiff = false } = {}): Promise<void> {
   const dialog = page.locator(MODAL).last();
   await expect(dialog).toBeVisible();
   await expect(dialog.locator('.skeleton')).toHaveCount(0);
   const original = page.viewportSize();
   const diff = dialog.locator(DIFF).first();
-  const hasDiff = (await diff.count()) > 0;
+  const hasDiff = needsDiff || (await diff.count()) > 0;
   const step = (name: string): Locator => dialog.locator('footer').getByRole('button', { name, exact: true });
   for (const size of SMALL_VIEWPORTS) {
     await page.setViewportSize(size);

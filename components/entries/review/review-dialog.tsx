@@ -114,8 +114,10 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         tabIndex={-1}
         data-step={steps.step}
         className="group/review flex min-h-0 flex-1 flex-col outline-none"
+        // The browser cannot point to an invalid field of the hidden step.
+        noValidate={steps.needsReview}
         onSubmit={submit}
-        onKeyDown={(event) => (event.key === 'Enter' && (event.ctrlKey || event.metaKey) ? submit(event) : undefined)}
+        onKeyDown={(event) => (event.key === 'Enter' && (event.ctrlKey || event.metaKey) && !event.repeat ? submit(event) : undefined)}
       >
         <ReviewBody groups={groups} resolution={resolution} split={split} locked={locked} onSkip={props.onSkip} source={children}>
           {fields}
@@ -144,7 +146,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         <DialogFooter>
           <p className="mr-auto text-xs text-ink-soft group-data-[step=fields]/review:hidden empty:hidden max-lg:basis-full">
             {unconfirmed === -1
-              ? atomicityText(edits.length, batches, groups.length, label === props.submit)
+              ? atomicityText(edits.length, batches, groups.length, label === props.submit || (!isOnlyWay && batches > groups.length))
               : `To confirm, type ${guarded[unconfirmed]} below the changes.`}
           </p>
           <ReviewButtons {...props} steps={steps} submit={label} ready={ready} batches={batches} onRollOut={isOptional ? submit : null} />

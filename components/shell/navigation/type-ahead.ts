@@ -12,7 +12,7 @@ export interface TypeAheadProps {
 /** Collects what is typed until the field has the focus, so that no letter is lost or triggers a shortcut of the page. */
 export function useTypeAhead({ active, onType, onClose }: TypeAheadProps): void {
   const take = (event: KeyboardEvent): void => {
-    if (event.target instanceof HTMLElement && event.target.closest('[role=dialog] input, [role=dialog]:has(form)') !== null) return;
+    if (event.target instanceof HTMLElement && event.target.closest('[role=dialog] input') !== null) return;
     if (event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
     if (event.key === 'Escape') onClose();
     else if (event.key === 'Backspace') onType((before) => before.slice(0, -1));
