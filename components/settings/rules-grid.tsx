@@ -92,12 +92,13 @@ export function RulesGrid(props: GridProps): ReactElement {
 
 type CellProps = GridProps & { readonly namespace: string; readonly column: Column };
 
-/** The paths below the page's that some of its rules do not bind, whether or not the grid lists them. */
-function exemptions({ path, column, drafts: { policyOf } }: CellProps, rules: readonly InForce<string>[]): readonly string[] {
+/** Names the paths below the page's that the rule of a policy does not bind, whether or not the grid lists them. */
+function exceptText({ path, column, drafts }: CellProps, source: string): string {
   const prefix = path === '' ? '' : `${path}/`;
-  const named = rules.flatMap(({ from }) => [policyOf(from)?.except ?? [], policyOf(from)?.review?.except ?? []].flat());
-  const lacksRule = (one: string): boolean => rules.some(({ from }) => !RULES[column](one, policyOf).some((rule) => rule.from === from));
-  return [...new Set(named)].filter((one) => one.startsWith(prefix) && lacksRule(one)).map((one) => one.slice(prefix.length));
+  const { except = [], review } = drafts.policyOf(source) ?? {};
+  const named = column === 'Restricted keys' ? [] : [...except, ...((column === 'Approval' && review?.except) || [])];
+  const below = named.flatMap((one) => (one.startsWith(prefix) ? one.slice(prefix.length) : []));
+  return below.length === 0 ? '' : ` except ${joinTruncated(below, KEYS_SHOWN_MAX)}`;
 }
 
 function RuleCell(props: CellProps): ReactElement {
@@ -105,7 +106,6 @@ function RuleCell(props: CellProps): ReactElement {
   const rules = RULES[column](namespace, drafts.policyOf);
   const isUnsaved = JSON.stringify(rules) !== JSON.stringify(RULES[column](namespace, drafts.storedOf));
   const isSummary = namespace === path && rules.length > 0;
-  const exempt = isSummary ? exemptions(props, rules) : [];
   const name = column === 'Approval' ? 'review' : column === 'Rollout' ? 'rollout' : null;
   const isBound = isSummary && drafts.isLoaded && name !== null && requiredAbove({ ...props, name }).length > 0;
   return (
@@ -127,9 +127,9 @@ function RuleCell(props: CellProps): ReactElement {
                   from {source}
                 </Link>
               )}
+              {isSummary ? exceptText(props, source) : null}
             </p>
           ))}
-          {exempt.length === 0 ? null : <p>except {joinTruncated(exempt, KEYS_SHOWN_MAX)}</p>}
           {isBound ? <OwnRuleButton {...props} name={name} /> : null}
           {isUnsaved ? <Badge tone="accent">Not saved</Badge> : null}
         </div>
