@@ -119,6 +119,8 @@ export class ViewDriver {
       // The machine knows this state already, but `offer` has stopped its checks.
       if (!this.#monitor.isRunning && this.#runner.state.evidence.uptimeAtMs !== null) this.#startChecks(null);
       this.#runner.dispatch({ type: 'loaded' });
+      // The program may have revoked its acceptance, which the machine does not learn.
+      if (rollout !== undefined && this.#runner.state.isAccepted) this.#works(snapshot);
     }
     if (healthy === undefined && (isCurrent || fallback === undefined))
       this.#runner.dispatch({ type: 'worked', values: this.#parts.shown.valuesOf(snapshot), isCurrent });
@@ -136,7 +138,7 @@ export class ViewDriver {
     this.#runner.batch(() => {
       if (why !== 'unaffected' && why !== 'left' && this.#isCurrent(snapshot))
         this.#runner.dispatch({ type: 'declined', failure: failure ?? { source: 'program' } });
-      this.#parts.layers.decline(rollout.id, why, failure);
+      this.#parts.layers.decline(rollout.id, why, failure, snapshot.layers);
     });
   }
 

@@ -180,8 +180,10 @@ export class Layers {
     for (const { candidate } of this.#all) candidate.trial(candidate.id ?? '')?.revoke();
   }
 
-  decline(id: string, why: RejectionReason | 'unaffected' | 'left', failure?: Failure): void {
-    for (const part of id.split(ID_SEPARATOR)) for (const { candidate } of this.#all) candidate.decline(part, why, failure);
+  /** @param within limits this to some layers, because rollouts that start in the same millisecond can have the same id */
+  decline(id: string, why: RejectionReason | 'unaffected' | 'left', failure?: Failure, within?: Snapshot['layers']): void {
+    const layers = this.#all.filter(({ namespace }) => within?.some((one) => one.namespace === namespace) ?? true);
+    for (const part of id.split(ID_SEPARATOR)) for (const { candidate } of layers) candidate.decline(part, why, failure);
     this.#withdraw();
   }
 

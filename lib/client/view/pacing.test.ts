@@ -1,6 +1,19 @@
 /** Tests when a view asks for a restart permit, and what waits for it. */
 import { describe, expect, test, vi } from 'vitest';
-import { applied, healthy, node, notices, offer, open, pass, saved, subscribe, switches, viewFixture } from '../testing/view-fixture.ts';
+import {
+  applied,
+  healthy,
+  node,
+  notices,
+  offer,
+  open,
+  pass,
+  saved,
+  statuses,
+  subscribe,
+  switches,
+  viewFixture,
+} from '../testing/view-fixture.ts';
 
 viewFixture();
 
@@ -184,6 +197,18 @@ describe('pacing', () => {
     view.accept(view.snapshot());
     await pass();
     expect(node.availabilities.map(({ status }) => status)).toEqual(['failing']);
+  });
+
+  test.each([{}, { healthy }])('accepts a candidate again after revoking that, with %o', async (options) => {
+    const view = await open({ ...options, autoAccept: false });
+    await offer('new');
+    view.accept(view.snapshot());
+    await pass();
+    view.revokeAcceptance();
+    await pass();
+    view.accept(view.snapshot());
+    await pass();
+    expect(statuses()).toEqual(['applying', 'accepted', 'applying', 'accepted']);
   });
 
   test('counts as down during a slow first apply, so that no rollout selects it', async () => {

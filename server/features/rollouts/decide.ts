@@ -35,14 +35,15 @@ function track(
   const active = new Map<string, Tracked>();
   const silent = new Set<string>();
   for (const { instance } of services.flatMap((service) => service.active)) {
-    const { sinceMs = nowMs, report: old, hasAccepted: had = false } = before?.active.get(instance) ?? {};
+    const { sinceMs = nowMs, report: old, hasAccepted: had = false, hasRevoked: hadRevoked = false } = before?.active.get(instance) ?? {};
     const latest = reports.get(instance);
     const report = old === undefined || (latest !== undefined && latest.atMs >= old.atMs) ? latest : old;
     const heardMs = Math.max(sinceMs, report?.atMs ?? sinceMs);
     const accepts = report?.status === 'accepted';
     const hasAccepted = accepts || (had && report?.failure !== undefined);
+    const hasRevoked = !hasAccepted && (had || hadRevoked);
     // The time to accept begins with the permit.
-    active.set(instance, { instance, sinceMs: accepts || queued.has(instance) ? heardMs : sinceMs, report, hasAccepted });
+    active.set(instance, { instance, sinceMs: accepts || queued.has(instance) ? heardMs : sinceMs, report, hasAccepted, hasRevoked });
     hasProgressed ||= !accepts && !queued.has(instance) && nowMs - heardMs < SILENT_MS;
     if (nowMs - heardMs >= SILENT_MS) silent.add(instance);
   }
@@ -69,7 +70,8 @@ function observe(before: Timers | null, services: readonly Service[], excused: T
   const quotas = new Map(
     services.map((service) => {
       // This limit lasts for the whole stage, in which excused instances may recover.
-      const [fixed, share] = [stage?.quotas.get(service.name), shareOf(service, service.stage, { active }, seen, service.excused)];
+      const recovering = service.taken.filter(({ instance }) => excused.has(instance)).length;
+      const [fixed, share] = [stage?.quotas.get(service.name), shareOf(service, service.stage, { active }, seen, recovering)];
       return [service.name, fixed === undefined || nowMs < countableMs ? Math.max(fixed ?? 0, share) : fixed];
     }),
   );
@@ -105,7 +107,7 @@ function ofInstances(services: readonly Service[], { active, silent }: Timers, {
   const timeoutMs = planMs(plan.timeout);
   // Only a report from after the deadline proves that the instance is still applying.
   const late = [...active.values()]
-    .filter(({ sinceMs, report }) => report?.status === 'applying' && report.atMs - sinceMs >= timeoutMs)
+    .filter(({ sinceMs, report, hasRevoked }) => report?.status === 'applying' && report.atMs - sinceMs >= timeoutMs * (hasRevoked ? 2 : 1))
     .map(({ instance }) => instance);
   return (
     blame('rejected', left.filter(isFailing), 'shut down after a failed health check') ??

@@ -76,6 +76,8 @@ export interface Tracked {
   readonly report: Report | undefined;
   /** Whether it has accepted since it last switched. A failed check does not undo that. */
   readonly hasAccepted: boolean;
+  /** Whether it has left the candidate after accepting it, so that it has to switch twice. */
+  readonly hasRevoked: boolean;
 }
 
 /** What a driver remembers. Losing it only delays the rollout. */

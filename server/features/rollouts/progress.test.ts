@@ -91,6 +91,14 @@ test('a timeout names the failing check', () => {
   expect([fleet.run(30), fleet.text]).toEqual(['rollback timeout', 'a0 did not accept within 20s (the HTTP probe returned status 500)']);
 });
 
+test('an instance that has revoked its acceptance has time for two switches', () => {
+  const fleet = fleetOf({ timeout: '20s' }).add('a', 1);
+  fleet.run(5);
+  fleet.behaviour.set('a', 'applying');
+  expect(fleet.run(35)).toBeNull();
+  expect(fleet.run(10)).toBe('rollback timeout');
+});
+
 test('one failed check delays the end of a bake, but does not restart it', () => {
   const fleet = fleetOf().add('a', 1);
   fleet.run(9);

@@ -28,8 +28,8 @@ export class Ending {
     if (await this.#settles()) return;
     await this.#checkStatus();
     await this.#repair();
-    // A pod that was down during the repair may still have caused a pause or a hold.
-    for (let attempts = 0; attempts < 2; attempts++) {
+    // A pod that was down during the repair may still have caused a pause or a hold, and its successor another.
+    for (let attempts = 0; attempts < 3; attempts++) {
       await this.#proceed(attempts);
       if (await this.#settles()) return;
     }

@@ -120,7 +120,8 @@ export class History {
     const row = engine.read('default', { type: 'rollout', namespace, number: null, known: null }).data?.rollout;
     if (row === null || row === undefined) return null;
     const { head, number, changes, instances } = row;
-    const known = this.rollouts.get(head.id);
+    const id = `${namespace} ${head.id}`;
+    const known = this.rollouts.get(id);
     const state = known?.head.state;
     const rollout: Rollout = known ?? {
       namespace,
@@ -132,10 +133,10 @@ export class History {
       firstSelectedMs: new Map(),
     };
     rollout.head = head;
-    this.rollouts.set(head.id, rollout);
+    this.rollouts.set(id, rollout);
     for (const { instance, name, stage } of instances) {
-      if (this.#selected.has(`${head.id} ${instance}`)) continue;
-      this.#selected.add(`${head.id} ${instance}`);
+      if (this.#selected.has(`${id} ${instance}`)) continue;
+      this.#selected.add(`${id} ${instance}`);
       rollout.selectedMs.set(name, kernel().nowMs);
       if (!rollout.firstSelectedMs.has(name)) rollout.firstSelectedMs.set(name, kernel().nowMs);
       if (stage > 1) rollout.firstStageEndMs ??= kernel().nowMs;

@@ -19,13 +19,15 @@ import { type Handler, type Headers, type Reply, collect } from './system/http.t
 import { Process, kernel } from './system/kernel.ts';
 import { type Child, containers } from './system/modules.ts';
 
+export type AcceptedReport = Readonly<Record<'namespace' | 'rollout', string>>;
+
 export interface InstanceListener extends ProgramListener {
   /** A node has responded to its request for a permit, which was sent at `sentMs`. */
   readonly onPermit: (program: Program, status: string, state: string, sentMs: number) => void;
   /** It has reported that the values with which it was serving work. */
   readonly onWorked: (program: Program, values: Values, digest: string) => void;
   /** It reports that it works with the candidate of a rollout. */
-  readonly onAccepted: (program: Program, id: string) => void;
+  readonly onAccepted: (program: Program, report: AcceptedReport) => void;
   /** Its agent has responded to a read without a requirement. */
   readonly onRead: (instance: Instance, reply: Reply, values: Values) => void;
 }
@@ -141,7 +143,7 @@ export class Instance implements Link {
       const served = this.program.isServing ? this.program.values : null;
       if (url.endsWith('/permits') && init.body?.includes('"stopped"') === true) this.program.hasReportedExit = true;
       if (url.endsWith('/readers') && init.body?.includes('"accepted"') === true)
-        this.#listener.onAccepted(this.program, (JSON.parse(init.body) as { readonly rollout: string }).rollout);
+        this.#listener.onAccepted(this.program, JSON.parse(init.body) as AcceptedReport);
       const answer = await fetch(url, init);
       if (!url.endsWith('/permits') || answer.status !== 200) return answer;
       const text = await answer.text();

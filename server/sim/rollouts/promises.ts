@@ -5,6 +5,7 @@ import type { HoldRow } from '../../state/types.ts';
 import type { Cluster } from './cluster.ts';
 import type { Deployment } from './deployment.ts';
 import type { History, Rollout } from './history.ts';
+import type { AcceptedReport } from './instance.ts';
 import type { Network } from './network.ts';
 import { type Pod, type Program, type Values, reactionMs } from './program.ts';
 import { type Harm, SOURCE, type Scenario, type Service, describe } from './scenario.ts';
@@ -26,6 +27,8 @@ const VERDICT_MS = (HEALTH_FAILURES_MAX + 1) * REPORT_MS + TRANSIT_MS;
 const HANG_MS = 2 * REPORT_MS;
 /** Loss that can make 30 s of silence, with the pause before a report and the 10 s for which a client awaits a lost one. */
 const LOSS_MS = SILENT_MS - REPORT_MS - 10_000;
+/** Time for which a new leader has to wait for the holders of permits. */
+const RENEWAL_MS = 10_000;
 /** Longest time for which an instance waits for a cluster that it cannot reach. */
 const PATIENCE_MS = 120_000;
 
@@ -84,7 +87,9 @@ export class Promises {
       service.driver !== 'released' && seenDownMs + TRANSIT_MS <= decidedMs && !network.wasDisturbed(decidedMs);
     // A new leader learns of a permit only from its holder.
     const isUnheard = (other: Program): boolean =>
-      this.#pastOf(other).heardMs < cluster.electedMs && (deployment.instanceOf(other.pod)?.cutUntilMs ?? 0) > cluster.electedMs;
+      nowMs >= cluster.electedMs + RENEWAL_MS &&
+      this.#pastOf(other).heardMs < cluster.electedMs &&
+      (deployment.instanceOf(other.pod)?.cutUntilMs ?? 0) > cluster.electedMs;
     const others = deployment.programs.filter((other) => other !== program && !other.hasReportedExit && !isUnheard(other));
     const down = others.filter((other) => !other.isServing && (other.isInterrupted || isKnown(other)));
     if (down.length >= unavailableLimit(scenario.plan.maxUnavailable, this.#sizeSince(service, decidedMs - SILENT_MS)))
@@ -112,8 +117,8 @@ export class Promises {
   }
 
   /** A bake counts only the time in which the program has the candidate. */
-  onAccepted({ pod, values, takenMs }: Program, id: string): void {
-    const rollout = this.#fleet.history.active.find(({ head }) => head.id === id);
+  onAccepted({ pod, values, takenMs }: Program, report: AcceptedReport): void {
+    const rollout = this.#fleet.history.active.find(({ namespace, head }) => namespace === report.namespace && head.id === report.rollout);
     if (rollout === undefined || values?.[rollout.key] === rollout.value || takenMs === kernel().nowMs) return;
     kernel().fail(`bake: ${pod.name} reports that ${rollout.value} works, and has ${describe(values ?? {})}`);
   }

@@ -36,7 +36,8 @@ const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
   'a failure frees no permit before the report of the outage': [1_100_994],
   'an instance that tests one rollout does not accept another whose keys it ignores': [4_500_085, 4_600_313],
   'the checks keep to the conditions of the guide': [
-    1946, 2217, 2330, 2341, 2392, 2468, 2796, 2846, 1_515_109, 3_010_479, 3_010_664, 4_300_170, 4_200_909, 4_801_158, 4_801_844,
+    1946, 2217, 2330, 2341, 2392, 2468, 2796, 2846, 1_515_109, 3_010_479, 3_010_664, 4_300_170, 4_200_909, 4_801_158, 4_801_844, 4_900_245,
+    5_201_096,
   ],
 };
 

@@ -61,7 +61,7 @@ class World implements Fleet {
       onInterrupt: (program) => promises.onInterrupt(program),
       onPermit: (...response) => promises.onPermit(...response),
       onWorked: (program, values, digest) => promises.onWorked(program, values, digest),
-      onAccepted: (program, id) => promises.onAccepted(program, id),
+      onAccepted: (program, report) => promises.onAccepted(program, report),
       onRead: (instance, reply, values) => checkRead(this.history, instance, reply, values),
       onValues: (program, values) => {
         promises.onValues(program, values);

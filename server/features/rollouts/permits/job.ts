@@ -187,27 +187,27 @@ export class PermitJob {
     if (known.outcome === 'recovered') return 'the values have worked after all';
     if (known.hold.kind === 'write' && writeLimit(this.#parts, known.hold.namespace) === null) return 'writes are no longer paced';
     if (await this.#isCovered(known, nowMs)) return null;
-    const { hold, stored, outcome, usedMs } = known;
+    const { hold, outcome, usedMs } = known;
     const unusedMs = nowMs - usedMs;
     if (outcome === 'replaced' && unusedMs >= CHECK_MS) {
-      this.#outdate(hold);
+      await this.#noteNewerWrite(known);
       return 'newer values have worked';
     }
     if (unusedMs < UNUSED_MS) return null;
     if (hold.kind === 'rollback') return 'no instance waits to return';
     if (outcome === 'outdated') return 'one of its namespaces has a newer write';
-    const changedMs = await this.#changedMs(hold.namespace);
-    if (changedMs === undefined || changedMs === stored?.changedMs) return null;
-    // The time of the latest write may have been unknown when the hold began.
-    if (stored?.changedMs === null && (changedMs ?? 0) <= stored.sinceMs) return null;
-    this.#outdate(hold);
-    return 'the namespace has a newer write';
+    return (await this.#noteNewerWrite(known)) ? 'the namespace has a newer write' : null;
   }
 
-  /** A switch in several namespaces has a hold in each, and a write to one replaces the values of all. */
-  #outdate({ values, service }: KnownHold['hold']): void {
+  /** A switch in several namespaces has a hold in each, and a write to one outdates them all. @returns whether there has been one */
+  async #noteNewerWrite({ hold, stored }: KnownHold): Promise<boolean> {
+    const changedMs = await this.#changedMs(hold.namespace);
+    if (changedMs === undefined || changedMs === stored?.changedMs) return false;
+    // The time of the latest write may have been unknown when the hold began.
+    if (stored?.changedMs === null && (changedMs ?? 0) <= stored.sinceMs) return false;
     for (const other of this.#term?.coordinator.holds ?? [])
-      if (other.hold.values === values && other.hold.service === service) other.outcome ??= 'outdated';
+      if (other.hold.values === hold.values && other.hold.service === hold.service) other.outcome ??= 'outdated';
+    return true;
   }
 }
 

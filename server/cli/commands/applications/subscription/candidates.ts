@@ -11,38 +11,30 @@ export function published(settings: readonly Snapshot[]): readonly Snapshot[] {
   return settings.map((snapshot) => snapshot.rollout?.published ?? snapshot);
 }
 
-type Candidate = NonNullable<Snapshot['rollout']>;
+type Candidate = Snapshot & { readonly rollout: NonNullable<Snapshot['rollout']> };
 
-/** The candidates of a snapshot together, and that of each layer alone. `published` is the snapshot without it. */
-function candidatesOf({ rollout, layers = [] }: Snapshot): readonly Candidate[] {
+/** A snapshot with all its candidates, and one that names only a single layer for each. `published` is the snapshot without those named. */
+function candidatesOf(snapshot: Snapshot): readonly Candidate[] {
+  const { rollout, layers = [] } = snapshot;
   if (rollout === undefined) return [];
-  const alone = layers.flatMap(({ rollout: own }, at) => {
-    if (own === undefined || own.id === rollout.id) return [];
-    const without = layers.with(at, own.published);
-    return { id: own.id, published: mergeLayers(without.slice(0, -1), must(without.at(-1), 'there are layers'), null) };
+  const alone = layers.flatMap((layer, at) => {
+    if (layer.rollout === undefined || layer.rollout.id === rollout.id) return [];
+    const others = layers.with(at, layer.rollout.published);
+    const without = mergeLayers(others.slice(0, -1), must(others.at(-1), 'there are layers'), null);
+    return { ...snapshot, layers: [layer], rollout: { id: layer.rollout.id, published: without } };
   });
-  return [rollout, ...alone];
+  return [{ ...snapshot, rollout }, ...alone];
 }
 
-/**
- * Finds a candidate that makes no difference.
- *
- * @param output returns all that the consumer gets from some settings
- * @returns its snapshot, in which `rollout` names only that candidate
- */
+/** Finds a candidate that makes no difference. @param output returns all that the consumer gets from some settings */
 export function unusedCandidate(settings: readonly Snapshot[], output: (settings: readonly Snapshot[]) => unknown): Snapshot | undefined {
-  for (const snapshot of settings) {
-    const rollout = candidatesOf(snapshot).find((candidate) => {
-      try {
-        return (
-          JSON.stringify(output(settings)) === JSON.stringify(output(settings.map((one) => (one === snapshot ? candidate.published : one))))
-        );
-      } catch {
-        // The candidate may be what breaks a template, or what repairs it.
-        return false;
-      }
-    });
-    if (rollout !== undefined) return { ...snapshot, rollout };
-  }
-  return undefined;
+  return settings.flatMap(candidatesOf).find(({ namespace, rollout }) => {
+    try {
+      const without = settings.map((one) => (one.namespace === namespace ? rollout.published : one));
+      return JSON.stringify(output(settings)) === JSON.stringify(output(without));
+    } catch {
+      // The candidate may be what breaks a template, or what repairs it.
+      return false;
+    }
+  });
 }
