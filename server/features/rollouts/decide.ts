@@ -25,6 +25,12 @@ function isQueueMoving(queued: ReadonlySet<string>, connected: Observation['conn
   return queued.size > 0 && connected.some(({ condition }) => condition?.state === 'switching');
 }
 
+function acceptance(last: Tracked | undefined, report: Tracked['report']): Pick<Tracked, 'hasAccepted' | 'hasRevoked'> {
+  const hadAccepted = last?.hasAccepted === true;
+  const hasAccepted = report?.status === 'accepted' || (hadAccepted && report?.failure !== undefined);
+  return { hasAccepted, hasRevoked: !hasAccepted && (hadAccepted || last?.hasRevoked === true) };
+}
+
 function track(
   before: Timers | null,
   services: readonly Service[],
@@ -35,15 +41,14 @@ function track(
   const active = new Map<string, Tracked>();
   const silent = new Set<string>();
   for (const { instance } of services.flatMap((service) => service.active)) {
-    const { sinceMs = nowMs, report: old, hasAccepted: had = false, hasRevoked: hadRevoked = false } = before?.active.get(instance) ?? {};
+    const last = before?.active.get(instance);
+    const { sinceMs = nowMs, report: old } = last ?? {};
     const latest = reports.get(instance);
     const report = old === undefined || (latest !== undefined && latest.atMs >= old.atMs) ? latest : old;
     const heardMs = Math.max(sinceMs, report?.atMs ?? sinceMs);
     const accepts = report?.status === 'accepted';
-    const hasAccepted = accepts || (had && report?.failure !== undefined);
-    const hasRevoked = !hasAccepted && (had || hadRevoked);
     // The time to accept begins with the permit.
-    active.set(instance, { instance, sinceMs: accepts || queued.has(instance) ? heardMs : sinceMs, report, hasAccepted, hasRevoked });
+    active.set(instance, { instance, sinceMs: accepts || queued.has(instance) ? heardMs : sinceMs, report, ...acceptance(last, report) });
     hasProgressed ||= !accepts && !queued.has(instance) && nowMs - heardMs < SILENT_MS;
     if (nowMs - heardMs >= SILENT_MS) silent.add(instance);
   }
