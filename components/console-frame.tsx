@@ -21,14 +21,16 @@ const RestoredNotice = sidePart(async () => (await import('./shell/reads/restore
 /** Frame of every page: the bar, the strip and important notices. */
 export function ConsoleFrame({ children }: { readonly children: ReactNode }): ReactElement {
   const { dropped, dismissDropped, reader } = useConsole();
-  const [palette, setPalette] = useState<'commands' | 'dialog' | null>(null);
+  const [commanding, setCommanding] = useState(false);
+  const [addingTo, setAddingTo] = useState<readonly string[] | null>(null);
   const [typed, setTyped] = useState('');
   const close = (): void => {
-    setPalette(null);
+    setCommanding(false);
+    setAddingTo(null);
     setTyped('');
   };
 
-  useTypeAhead({ active: palette === 'commands', onType: setTyped, onClose: close });
+  useTypeAhead({ active: commanding && addingTo === null, onType: setTyped, onClose: close });
 
   const signOut = async (atProvider = false): Promise<void> => {
     let next = paths.signIn();
@@ -50,7 +52,7 @@ export function ConsoleFrame({ children }: { readonly children: ReactNode }): Re
       </a>
       <TopBar inbox={<InboxCount />}>
         <StatusButton />
-        <PaletteButton onOpen={() => setPalette((open) => open ?? 'commands')} />
+        <PaletteButton onOpen={() => setCommanding(true)} />
         <AccountMenu onSignOut={() => void signOut()} onSignOutAtProvider={() => void signOut(true)} />
       </TopBar>
       <StatusBars />
@@ -66,12 +68,13 @@ export function ConsoleFrame({ children }: { readonly children: ReactNode }): Re
       <ReviewHost />
       <ToastHost />
       <MissingNotice />
-      {palette !== null ? (
+      {commanding ? (
         <Suspense fallback={<div aria-hidden className="fixed inset-0 z-40 bg-black/45" />}>
           <Palette
             query={typed}
             onQuery={setTyped}
-            onDialog={() => setPalette('dialog')}
+            addingTo={addingTo}
+            onNewKey={setAddingTo}
             onClose={close}
             onSignOut={() => void signOut()}
           />

@@ -19,7 +19,7 @@ import {
 import { useTheme } from 'next-themes';
 import { usePathname, useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
-import { useDeferredValue, useState } from 'react';
+import { useDeferredValue } from 'react';
 import { MASK } from './policies/secret-masking.tsx';
 import { snippetOf } from './entries/search/snippet.ts';
 import { ANY_NODE, READ_MODE_LABELS, THEME_LABELS, ZONE_LABELS } from './shell/navigation/strings.ts';
@@ -56,14 +56,15 @@ const SEARCH_CHARS_MIN = 2;
 export interface PaletteProps {
   readonly query: string;
   readonly onQuery: (query: string) => void;
-  /** Called when a command replaces the palette with its dialog. */
-  readonly onDialog: () => void;
+  /** The environments of a new key, once its dialog has replaced the palette. */
+  readonly addingTo: readonly string[] | null;
+  readonly onNewKey: (environments: readonly string[]) => void;
   readonly onClose: () => void;
   readonly onSignOut: () => void;
 }
 
 /** Command palette, which finds all pages and actions of the console by their names. */
-export function Palette({ query, onQuery, onDialog, onClose, onSignOut }: PaletteProps): ReactElement {
+export function Palette({ query, onQuery, addingTo, onNewKey, onClose, onSignOut }: PaletteProps): ReactElement {
   const { reader } = useConsole();
   const router = useRouter();
   const wanted = useDeferredValue(query.trim());
@@ -82,11 +83,7 @@ export function Palette({ query, onQuery, onDialog, onClose, onSignOut }: Palett
   });
   const valued = useInfiniteQuery({ ...searchQuery(reader, wanted, 'value', SHOWN), enabled: searching, staleTime: 5000 });
   const isSecret = useSecretKeys();
-  const [addingTo, setAddingTo] = useState<readonly string[] | null>(null);
-  const actions = useActions(onSignOut, (environments) => {
-    setAddingTo(environments);
-    onDialog();
-  });
+  const actions = useActions(onSignOut, onNewKey);
   const pages = usePages();
   if (addingTo !== null)
     return (

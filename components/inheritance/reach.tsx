@@ -86,8 +86,11 @@ export function ReachNotice({ namespace, changes, outcomes }: ReachProps): React
   const reach = { ...now, consumers };
   const text = reachText(reach);
   if (text === null) return null;
+  const deleted = changes.filter((change) => 'after' in change && change.after === null);
+  const removes = consumers.some(({ overrides }) => deleted.some(({ key }) => !overrides.includes(key)));
   return (
-    <Notice look="info" live="polite" title={text}>
+    <Notice look={removes ? 'warn' : 'info'} live="polite" title={text}>
+      {removes ? <p>They lose the deleted keys, unless another of their sources has them.</p> : null}
       <Consumers reach={reach} />
     </Notice>
   );

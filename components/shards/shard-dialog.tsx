@@ -286,7 +286,7 @@ function RouteDialog({ registry, marks, onClose, route }: ShardDialogProps & { r
   return (
     <ChangeDialog
       title={route === null ? 'Add route' : `Move ${route.prefix}`}
-      submit="Add route"
+      submit={route === null ? 'Add route' : 'Move route'}
       submitting="Routing"
       done={`${prefix} is now routed to ${group}`}
       request={request}
