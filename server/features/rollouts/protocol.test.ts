@@ -285,3 +285,16 @@ test.each(['with', 'without'])('continues after a move to a group %s a replica a
   const event = await r.streams.get(instance)?.next(({ data }) => 'id' in data || data['version'] === publishedVersion);
   expect([event?.event, await r.next(instance)]).toEqual(['change', { id: null }]);
 });
+
+test('a stage is said to bake although one of its services does not use the keys', async () => {
+  const bed = await prepared();
+  const connect = async (service: string, traits: string): Promise<string> =>
+    bed.connect(undefined, { 'x-confman-service': service, 'x-confman-traits': traits });
+  const [canary, mail] = [await connect('web', 'canary'), await connect('mail', 'none')];
+  await connect('web', 'none');
+  await bed.start({ stages: [50, 100], bake: 'manual' });
+  await bed.until({ counts: { selected: 2 } });
+  await bed.report(mail, 'unaffected');
+  await bed.report(canary, 'accepted');
+  expect((await bed.until({ counts: { accepted: 1, unaffected: 1 } })).status).toBe('baking until somebody advances the rollout');
+});

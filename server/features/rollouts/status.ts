@@ -14,7 +14,7 @@ import type { Census } from './instances.ts';
 import { firstOf, instancesText } from './observation.ts';
 import { downText } from './conditions.ts';
 import { deserted } from './progress.ts';
-import { type Service, byService, excusedOf, hasServices, ofService, sum, tally } from './tally.ts';
+import { type Service, byService, excusedOf, hasServices, ofService, sum, tally, totalOf } from './tally.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import type { RolloutServices } from './runtime.ts';
 
@@ -76,7 +76,20 @@ interface Standing extends Pick<Rollout, 'counts' | 'bakeRemainingMs' | 'instanc
   readonly services: readonly Service[];
 }
 
-function awaited(head: RolloutHead, { counts, bakeRemainingMs, instances, services }: Standing): string {
+/** The stage's quota, less the instances that have left and those of services which have turned out not to use the keys. */
+function remainingQuota(
+  { quota, leftInStage, stageSequence }: RolloutHead,
+  rows: Standing['rows'],
+  services: Standing['services'],
+): number {
+  const idle = new Set(services.flatMap((service) => (totalOf(service) === 0 ? service.name : [])));
+  const unaffected = rows.filter(
+    ({ status, service = '', sequence }) => status === 'unaffected' && sequence > stageSequence && idle.has(service),
+  );
+  return (quota ?? 0) - leftInStage - unaffected.length;
+}
+
+function awaited(head: RolloutHead, { counts, bakeRemainingMs, instances, rows, services }: Standing): string {
   const { plan } = head;
   const pending = counts.selected + counts.applying - sum(services, ({ excused }) => excused);
   const [gone] = deserted(services);
@@ -85,7 +98,7 @@ function awaited(head: RolloutHead, { counts, bakeRemainingMs, instances, servic
   const spare = services.flatMap((service) => service.spare);
   const isProbing = head.stage === 1 && spare.some(({ inherits }) => inherits === true);
   const isFilling =
-    pending === 0 && spare.length > 0 && !isProbing && counts.accepted + counts.silent + head.leftInStage < (head.quota ?? 0);
+    pending === 0 && spare.length > 0 && !isProbing && counts.accepted + counts.silent < remainingQuota(head, rows, services);
   const isBlocked = services.some(({ down }) => down.length > 0) && pending === sum(services, ({ queued }) => queued.length);
   if (isBlocked && (pending > 0 || isFilling || counts.accepted === 0 || bakeRemainingMs === 0)) return 'waiting for instances to recover';
   if (head.quota === null || pending + counts.accepted === 0 || isFilling) return 'selecting instances';
