@@ -70,7 +70,7 @@ test('saves no access rule over the change of somebody else unless told so, and 
   await page.goto(paths.accessRules);
   const dialog = page.getByRole('dialog').and(page.locator(':not([aria-modal=false])'));
   const conditions = dialog.getByLabel('Conditions');
-  const save = dialog.getByRole('button', { name: 'Save rule' });
+  const save = dialog.getByRole('button', { name: /^(Save rule|Widen access)$/ });
 
   await page.getByRole('button', { name: 'New access rule' }).click();
   await dialog.getByLabel('Name', { exact: true }).fill(name);
