@@ -79,6 +79,8 @@ export class Permits {
   #released: { readonly target: Target; readonly atMs: number } | null = null;
   /** The switch that `fail` has reported, until the next one. */
   #failed: Target | null = null;
+  /** Its digest, which outlasts later switches, because those values may still be held. */
+  #failedDigest: string | undefined;
   #delay: Delay | null = null;
   #pending: readonly PendingWrite[] = [];
   /** The reports of the latest availability. `isKnown` once the cluster may count the instance as down. */
@@ -144,6 +146,7 @@ export class Permits {
     const recent = released !== null && this.#exchange.environment.now() - released.atMs < blameMs ? released.target : null;
     this.#released = null;
     this.#failed = this.#holding?.target ?? recent ?? this.#failed;
+    this.#failedDigest = this.#failed?.values ?? this.#failedDigest;
     if (this.#holding !== null) this.#end('failed', failure);
     else if (recent !== null) this.#report(recent, 'failed', failure);
     await this.#delivered();
@@ -154,6 +157,7 @@ export class Permits {
     const target = this.#failed;
     if (target === null) return;
     [this.#failed, this.#released] = [null, { target, atMs: this.#exchange.environment.now() }];
+    this.#failedDigest = undefined;
     this.#report(target, 'healthy', undefined);
   }
 
@@ -225,7 +229,7 @@ export class Permits {
     const values = digestOf(change);
     // A return to what ran before a candidate must not forget the writes that it leaves out.
     if ([...parts.values()].some(({ keys, candidate }) => (keys ?? candidate) !== undefined))
-      this.#pending = pendingWrites(this.#pending, change);
+      this.#pending = pendingWrites(this.#pending, change, this.#failedDigest);
     const contained = this.#pending.filter((one) => one.digest !== values && contains(change.to, one)).map(({ digest }) => digest);
     const namespaces = withUncoveredKeys([...parts.values()], this.#pending, change).slice(0, SWITCH_NAMESPACES_MAX);
     return { values, namespaces, contained, wasHeld: (this.#delay ?? this.#holding?.target)?.wasHeld === true };

@@ -127,8 +127,12 @@ export function contains(snapshots: readonly Snapshot[], { changes }: PendingWri
   return changes.every(({ namespace, key, value }) => entriesOf.get(namespace)?.get(key)?.value === value);
 }
 
-/** Adds the published values of a switch, and drops those that were run or written over. The oldest are the likeliest to be held. */
-export function pendingWrites(before: readonly PendingWrite[], { from, to, uses }: Switch): readonly PendingWrite[] {
+/**
+ * Adds the published values of a switch, and drops those that were run or written over. The oldest are the likeliest to be held.
+ *
+ * @param failed the digest of values that have been run, but have failed
+ */
+export function pendingWrites(before: readonly PendingWrite[], { from, to, uses }: Switch, failed?: string): readonly PendingWrite[] {
   const published = to.map(publishedOf);
   const changes = published.flatMap((after) => {
     const { namespace, entries } = after;
@@ -137,7 +141,7 @@ export function pendingWrites(before: readonly PendingWrite[], { from, to, uses 
   });
   const digest = digestOf({ to: published, uses });
   const hasCandidate = from.some(({ rollout }) => rollout !== undefined);
-  const kept = before.filter((one) => contains(published, one) && (hasCandidate || !contains(from, one)));
+  const kept = before.filter((one) => contains(published, one) && (hasCandidate || one.digest === failed || !contains(from, one)));
   return changes.length === 0 || kept.some((one) => one.digest === digest)
     ? kept
     : [...kept.slice(0, CONTAINS_MAX - 1), { digest, changes }];

@@ -35,6 +35,7 @@ const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
   'an instance that shuts down with a failure is not selected': [1_506_162],
   'a failure frees no permit before the report of the outage': [1_100_994],
   'an instance that tests one rollout does not accept another whose keys it ignores': [4_500_085, 4_600_313],
+  'the fix of a hold is paced after an immediate rollback, also for the instance that has failed': [5_306_552, 5_400_744],
   'the checks keep to the conditions of the guide': [
     1946, 2217, 2330, 2341, 2392, 2468, 2796, 2846, 1_515_109, 3_010_479, 3_010_664, 4_300_170, 4_200_909, 4_801_158, 4_801_844, 4_900_245,
     5_201_096,

@@ -67,6 +67,19 @@ describe.each(['run', 'agent', 'subscribe'] as const)('under %s', (driver) => {
     expect(startsOf('web-1').slice(-2)).toEqual(['broker=v2 mode=v1 pool=v0', 'broker=v0 mode=v1 pool=v0']);
   });
 
+  test('the rollback of a fix does not uncover the write that an instance has failed with, beneath a second candidate', async () => {
+    const steps = {
+      0: { type: 'write', namespace: 'shared', key: 'broker', value: 'v1', harm: ERRORS },
+      40_000: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v2', harm: null },
+      90_000: { type: 'rollout', namespace: 'shared', key: 'broker', value: 'v3', harm: null },
+      130_000: { type: 'rollback', namespace: 'shared', immediate: false },
+    } as const;
+    const startsOf = await play({ ...oneStage(scenarioOf(steps, { driver })), inherits: true });
+    const starts = pods.map((pod) => startsOf(pod).join(', ')).join('\n');
+    expect(starts).toMatch(/broker=v1 mode=v2.*broker=v3 mode=v2/);
+    expect(starts).not.toMatch(/broker=v3 .*broker=v1 /);
+  });
+
   const fixBeneathCandidate = {
     0: { type: 'write', namespace: 'shared', key: 'broker', value: 'v1', harm: ERRORS },
     40_000: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v2', harm: null },
