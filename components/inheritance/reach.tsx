@@ -86,7 +86,7 @@ export function ReachNotice({ namespace, changes, outcomes }: ReachProps): React
   const reach = { ...now, consumers };
   const text = reachText(reach);
   if (text === null) return null;
-  const deleted = changes.filter((change) => 'after' in change && change.after === null);
+  const deleted = changes.filter((change) => ('after' in change ? change.after === null : 'op' in change && change.op === 'delete'));
   const removes = consumers.some(({ overrides }) => deleted.some(({ key }) => !overrides.includes(key)));
   return (
     <Notice look={removes ? 'warn' : 'info'} live="polite" title={text}>

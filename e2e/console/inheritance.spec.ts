@@ -72,6 +72,11 @@ test(
       await page.goto(paths.service(`${namespace}/web`));
       await reset();
       await expect.poll(() => seen.map((values) => values.at(-1))).toEqual(services.map(() => 'amqp://next'));
+
+      await page.goto(paths.namespace(shared));
+      await page.getByRole('button', { name: 'Actions for broker' }).click();
+      await page.getByRole('menuitem', { name: /^Delete/ }).click();
+      await expect(table.dialog).toContainText('They lose the deleted keys');
     } finally {
       closed.abort();
     }
