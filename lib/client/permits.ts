@@ -137,6 +137,9 @@ export class Permits {
   /** Returns the permit, because the program works with its new values. */
   release(): void {
     if (this.#holding !== null) this.#released = { target: this.#holding.target, atMs: this.#exchange.environment.now() };
+    // Published values have worked, so they are the fix of those that have failed.
+    if (this.#holding?.target.namespaces.every(({ candidate, leaves }) => (candidate ?? leaves) === undefined) === true)
+      this.#failedDigest = undefined;
     this.#end('healthy');
   }
 

@@ -76,17 +76,12 @@ interface Standing extends Pick<Rollout, 'counts' | 'bakeRemainingMs' | 'instanc
   readonly services: readonly Service[];
 }
 
-/** The stage's quota, less the instances that have left and those of services which have turned out not to use the keys. */
-function remainingQuota(
-  { quota, leftInStage, stageSequence }: RolloutHead,
-  rows: Standing['rows'],
-  services: Standing['services'],
-): number {
-  const idle = new Set(services.flatMap((service) => (totalOf(service) === 0 ? service.name : [])));
-  const unaffected = rows.filter(
-    ({ status, service = '', sequence }) => status === 'unaffected' && sequence > stageSequence && idle.has(service),
-  );
-  return (quota ?? 0) - leftInStage - unaffected.length;
+/** The stage's quota, less the instances that have left and the shares of services which have turned out not to use the keys. */
+function remainingQuota(head: RolloutHead, rows: Standing['rows'], services: Standing['services']): number {
+  const unaffected = byService(rows.filter(({ status, sequence }) => status === 'unaffected' && sequence > head.stageSequence));
+  const shareOf = ({ name, stage }: Service): number =>
+    Math.ceil(((head.plan.stages[stage - 1] ?? 0) * (unaffected.get(name)?.length ?? 0)) / 100);
+  return (head.quota ?? 0) - head.leftInStage - sum(services, (service) => (totalOf(service) === 0 ? shareOf(service) : 0));
 }
 
 function awaited(head: RolloutHead, { counts, bakeRemainingMs, instances, rows, services }: Standing): string {

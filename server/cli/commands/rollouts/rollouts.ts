@@ -120,7 +120,7 @@ export async function status(run: Run, args: readonly string[]): Promise<undefin
       return print(run.io, output, { ...preview, restarts }, () => linesText([noRolloutText(namespace, restarts), ...connected]));
     const { data } = await client.changeRequests.rollout({ namespace, number }, read);
     const returning = data.state === 'rolled-back' && data.id === preview.latest?.id ? (restarts?.returning ?? 0) : 0;
-    const isHeld = restarts?.holds.some(({ kind }) => kind === 'write') === true && restarts.counts.waiting === 0;
+    const isHeld = restarts?.holds.every(({ kind }) => kind === 'write') === true && restarts.counts.waiting === 0;
     const advice = data.immediate === true || isHeld ? '' : `. To return all at once: ${immediateCommand(data)}`;
     const lines = [
       `${namespace} #${number}: ${data.status}`,
