@@ -51,7 +51,7 @@ test('commands run one by one, equal ones once, and a failed one again with grow
   const accept = vi.fn<() => number>(() => Date.now());
   const options = {
     minUptimeMs: 0,
-    source: { accept, permits: null, saved: { trial: { end: () => undefined } } },
+    source: { accept, views: new Map(), permits: null, saved: { trial: { end: () => undefined } } },
     workload: { reload: async (desired: Desired) => reloader.attempt(desired), usage: () => NOTHING },
     onNotice: () => undefined,
   };
