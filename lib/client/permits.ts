@@ -159,8 +159,7 @@ export class Permits {
   recover(): void {
     const target = this.#failed;
     if (target === null) return;
-    [this.#failed, this.#released] = [null, { target, atMs: this.#exchange.environment.now() }];
-    this.#failedDigest = undefined;
+    [this.#failed, this.#failedDigest, this.#released] = [null, undefined, { target, atMs: this.#exchange.environment.now() }];
     this.#report(target, 'healthy', undefined);
   }
 
@@ -234,10 +233,8 @@ export class Permits {
     if ([...parts.values()].some(({ keys, candidate }) => (keys ?? candidate) !== undefined))
       this.#pending = pendingWrites(this.#pending, change, this.#failedDigest);
     const contained = this.#pending.filter((one) => one.digest !== values && contains(change.to, one)).map(({ digest }) => digest);
-    // A return that does not wait is no new trial of the failed write. Otherwise its first passed check would end the hold.
-    const waits = change.failing !== true && this.#holding === null;
-    const tried = this.#pending.filter(({ digest }) => waits || digest !== this.#failedDigest);
-    const namespaces = withUncoveredKeys([...parts.values()], tried, change).slice(0, SWITCH_NAMESPACES_MAX);
+    const forced = change.failing === true || this.#holding !== null ? this.#failedDigest : undefined;
+    const namespaces = withUncoveredKeys([...parts.values()], this.#pending, change, forced).slice(0, SWITCH_NAMESPACES_MAX);
     return { values, namespaces, contained, wasHeld: (this.#delay ?? this.#holding?.target)?.wasHeld === true };
   }
 

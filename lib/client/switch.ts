@@ -147,13 +147,20 @@ export function pendingWrites(before: readonly PendingWrite[], { from, to, uses 
     : [...kept.slice(0, CONTAINS_MAX - 1), { digest, changes }];
 }
 
-/** Adds the keys of pending writes that a candidate has overridden. The return from it tries them for the first time. */
+/**
+ * Adds the keys of pending writes that a candidate has overridden. The return from it tries them for the first time.
+ *
+ * @param forced the digest of a failed write to which the program returns without waiting. As a trial, one passed check would end its hold
+ */
 export function withUncoveredKeys(
   parts: readonly NamespaceSwitch[],
   pending: readonly PendingWrite[],
   { from, to }: Switch,
+  forced?: string,
 ): readonly NamespaceSwitch[] {
-  const uncovered = pending.filter((one) => contains(to, one) && !contains(from, one)).flatMap(({ changes }) => changes);
+  const uncovered = pending
+    .filter((one) => one.digest !== forced && contains(to, one) && !contains(from, one))
+    .flatMap(({ changes }) => changes);
   if (uncovered.length === 0 || parts.every(({ leaves }) => leaves === undefined)) return parts;
   const all = [...new Set(uncovered.map(({ key }) => key))];
   const keys = all.length > SWITCH_KEYS_MAX ? [] : all;
