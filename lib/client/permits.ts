@@ -18,7 +18,8 @@ import { pause } from './environment.ts';
 import { ConfmanError, isNotFound } from './errors.ts';
 import type { Exchange } from './exchange.ts';
 import type { Outage } from './instance/types.ts';
-import { type PendingWrite, type Switch, contains, digestOf, pacedParts, pendingWrites, withUncoveredKeys } from './switch.ts';
+import { type PendingWrite, afterHold, contains, pendingWrites, withUncoveredKeys } from './pending-writes.ts';
+import { type Switch, digestOf, pacedParts } from './switch.ts';
 import { isUnknownField } from './view/reporter.ts';
 
 export type WaitReason = 'waiting' | 'held' | 'unreachable';
@@ -247,11 +248,9 @@ export class Permits {
     return isUnused && target.namespaces.some(({ candidate }) => candidate !== undefined && !offered.includes(candidate));
   }
 
-  /** Held values that a candidate overrides are pending too, even if the program has run them before. */
   #noteHeld(change: Switch, target: Target, delay: Delay): void {
     target.wasHeld = delay.wasHeld = true;
-    if (change.from.some(({ rollout }) => rollout !== undefined))
-      this.#pending = pendingWrites(this.#pending, { ...change, from: change.from.map((one) => ({ ...one, rollout: undefined })) });
+    this.#pending = afterHold(this.#pending, change);
   }
 
   #track(delivery: Promise<void>): void {

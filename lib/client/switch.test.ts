@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { type PendingWrite, digestOf, pacedParts, pendingWrites } from './switch.ts';
+import { type PendingWrite, pendingWrites } from './pending-writes.ts';
+import { digestOf, pacedParts } from './switch.ts';
 import { mergeLayers } from './view/merge.ts';
 import type { Snapshot } from './view/state.ts';
 

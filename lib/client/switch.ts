@@ -1,5 +1,5 @@
 /** Describes a program's switch from one state of its namespaces to another, for a request for a permit. Pure. */
-import { CONTAINS_MAX, SWITCH_KEYS_MAX } from '../contract/restarts.ts';
+import { SWITCH_KEYS_MAX } from '../contract/restarts.ts';
 import type { NamespaceSwitch } from '../contract/schemas/restarts.ts';
 import type { Snapshot } from './view/state.ts';
 
@@ -15,14 +15,14 @@ export interface Switch {
   readonly mayServe?: boolean | undefined;
 }
 
-const publishedOf = (snapshot: Snapshot): Snapshot => snapshot.rollout?.published ?? snapshot;
+export const publishedOf = (snapshot: Snapshot): Snapshot => snapshot.rollout?.published ?? snapshot;
 
 function differs(a: Snapshot, b: Snapshot, key: string): boolean {
   const [one, other] = [a.entries.get(key), b.entries.get(key)];
   return one?.value !== other?.value || one?.type !== other?.type;
 }
 
-function changedKeys(a: Snapshot, b: Snapshot, uses?: Switch['uses']): readonly string[] {
+export function changedKeys(a: Snapshot, b: Snapshot, uses?: Switch['uses']): readonly string[] {
   return [...new Set([...a.entries.keys(), ...b.entries.keys()])].filter((key) => differs(a, b, key) && (uses?.(b.namespace, key) ?? true));
 }
 
@@ -113,62 +113,4 @@ export function digestOf({ to, uses }: Partial<Switch> & Pick<Switch, 'to'>): st
   return [0x9e_37_79_b1, 0x85_eb_ca_6b]
     .map((factor) => names.reduce((sum, name) => (sum + hashOf(name, factor)) >>> 0, 0).toString(36))
     .join('-');
-}
-
-/** Published values that a program has been offered and does not run yet. */
-export interface PendingWrite {
-  readonly digest: string;
-  /** How they differ from what it runs. `value` is undefined for a deletion. */
-  readonly changes: readonly { readonly namespace: string; readonly key: string; readonly value: string | undefined }[];
-}
-
-export function contains(snapshots: readonly Snapshot[], { changes }: PendingWrite): boolean {
-  const entriesOf = new Map(snapshots.map(({ namespace, entries }) => [namespace, entries]));
-  return changes.every(({ namespace, key, value }) => entriesOf.get(namespace)?.get(key)?.value === value);
-}
-
-/**
- * Adds the published values of a switch, and drops those that were run or written over. The oldest are the likeliest to be held.
- *
- * @param failed the digest of values that have been run, but have failed
- */
-export function pendingWrites(before: readonly PendingWrite[], { from, to, uses }: Switch, failed?: string): readonly PendingWrite[] {
-  const published = to.map(publishedOf);
-  const changes = published.flatMap((after) => {
-    const { namespace, entries } = after;
-    const running = publishedOf(from.find((one) => one.namespace === namespace) ?? after);
-    return changedKeys(running, after, uses).map((key) => ({ namespace, key, value: entries.get(key)?.value }));
-  });
-  const digest = digestOf({ to: published, uses });
-  const hasCandidate = from.some(({ rollout }) => rollout !== undefined);
-  const kept = before.filter((one) => contains(published, one) && (hasCandidate || one.digest === failed || !contains(from, one)));
-  return changes.length === 0 || kept.some((one) => one.digest === digest)
-    ? kept
-    : [...kept.slice(0, CONTAINS_MAX - 1), { digest, changes }];
-}
-
-/**
- * Adds the keys of pending writes that a candidate has overridden. The return from it tries them for the first time.
- *
- * @param forced the digest of a failed write to which the program returns without waiting. As a trial, one passed check would end its hold
- */
-export function withUncoveredKeys(
-  parts: readonly NamespaceSwitch[],
-  pending: readonly PendingWrite[],
-  { from, to }: Switch,
-  forced?: string,
-): readonly NamespaceSwitch[] {
-  const uncovered = pending
-    .filter((one) => one.digest !== forced && contains(to, one) && !contains(from, one))
-    .flatMap(({ changes }) => changes);
-  if (uncovered.length === 0 || parts.every(({ leaves }) => leaves === undefined)) return parts;
-  const all = [...new Set(uncovered.map(({ key }) => key))];
-  const keys = all.length > SWITCH_KEYS_MAX ? [] : all;
-  // The hold of an inherited write may be in its source alone.
-  const sources = new Set(to.flatMap(({ entries }) => all.flatMap((key) => entries.get(key)?.namespace ?? [])));
-  for (const { namespace } of parts) sources.delete(namespace);
-  return [
-    ...parts.map((part) => (part.leaves === undefined ? part : { keys, ...part })),
-    ...[...sources].map((namespace) => ({ namespace, keys })),
-  ];
 }
