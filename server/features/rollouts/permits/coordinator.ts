@@ -145,15 +145,24 @@ export class Coordinator {
     if (status === 'failed') return this.#failed(ask);
     if (ticket === null) return isAsking(status) ? 'waiting' : 'none';
     if (isAsking(status)) {
-      if (ticket.phase !== 'offered' || this.#holdsOf(ticket).length > 0) this.#consider(ticket);
-    } else if (status === 'switching') {
-      if (ticket.phase !== 'overdue') this.#move(ticket, 'switching');
-      this.#holds.cover(ask, this.#nowMs);
-      // What worked before a candidate says nothing about the return from it.
-      for (const { pool, claim } of ticket.places) if (claim.kind === 'candidate') pool.proven.clear();
-    } else if (status === 'unready' || status === 'failing') this.#move(ticket, 'down');
+      if (!this.#hasValidOffer(ticket)) this.#consider(ticket);
+    } else if (status === 'switching') this.#renew(ticket);
+    else if (status === 'unready' || status === 'failing') this.#move(ticket, 'down');
     else if (status === 'healthy' || status === 'proven') this.#prove(ticket);
     return stateOf(ticket);
+  }
+
+  /** An instance that was disconnected collects its offer late. By then, others may have gone down or failed with its values. */
+  #hasValidOffer(ticket: Ticket): boolean {
+    return ticket.phase === 'offered' && ticket.places.every((place) => this.#hasRoom(place, 1)) && this.#holdsOf(ticket).length === 0;
+  }
+
+  #renew(ticket: Ticket): void {
+    this.#holds.cover(ticket.ask, this.#nowMs);
+    if (ticket.phase === 'switching' || ticket.phase === 'overdue') return;
+    this.#move(ticket, 'switching');
+    // What worked before a candidate says nothing about the return from it.
+    for (const { pool, claim } of ticket.places) if (claim.kind === 'candidate') pool.proven.clear();
   }
 
   #update(known: Ticket | undefined, ask: Ask, replyTo: Ticket['replyTo']): Ticket {
