@@ -78,6 +78,10 @@ export class Network {
     this.#loss = { rate, untilMs: kernel().nowMs + forMs };
   }
 
+  hadLoss(sinceMs: number): boolean {
+    return this.#loss.untilMs > sinceMs;
+  }
+
   /** Whether a message may have been lost or late between two times. */
   wasDisturbed(sinceMs: number, untilMs = Infinity): boolean {
     return this.#spans.some(({ fromMs, toMs }) => toMs + RECOVERY_MS > sinceMs && fromMs <= untilMs);

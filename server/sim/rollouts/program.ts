@@ -84,7 +84,7 @@ export class Program {
   get #isKnownToServe(): boolean {
     const { service } = this.pod;
     // An agent checks as soon as its values are fetched, which is after its decision.
-    return this.isServing && this.passingMs <= kernel().nowMs - reactionMs(service) - (service.driver === 'agent' ? FETCH_MS : 0);
+    return this.isServing && this.passingMs < kernel().nowMs - reactionMs(service) - (service.driver === 'agent' ? FETCH_MS : 0);
   }
 
   /** Stops it for new values. */

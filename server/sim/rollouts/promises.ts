@@ -61,6 +61,8 @@ export class Promises {
   /** The digests of the values with which a serving program has passed its checks, by service and values. */
   readonly #worked = new Map<string, string>();
   readonly #heldDigests = new Set<string>();
+  /** Pods whose latest values are other published ones than they ran before their candidate. */
+  readonly #untried = new Set<Pod>();
 
   constructor(fleet: Fleet, { steps }: Scenario) {
     this.#fleet = fleet;
@@ -140,6 +142,8 @@ export class Promises {
     if (head.state === 'paused' && !this.#isTrue(code, pods)) kernel().fail(`cause: ${value} is paused, and this is not so: ${text}`);
     if (head.state !== 'rolled-back' || (code !== 'rejected' && code !== 'silent' && code !== 'timeout')) return;
     if (code === 'silent' && this.#fleet.network.hadOutage(kernel().nowMs - SILENT_MS, LOSS_MS)) return;
+    // The timeout of the scenarios leaves no time to retry lost requests.
+    if (code === 'timeout' && pods.some(({ name }) => this.#fleet.network.hadLoss(selectedMs.get(name) ?? 0))) return;
     // The successor of a silent process has the same name, and may have been selected meanwhile.
     const sinceMs = /sent no report|stopped reporting/.test(text) ? rollout.firstSelectedMs : selectedMs;
     if (!pods.some((pod) => this.#isSuspect(pod, sinceMs.get(pod.name) ?? 0) || this.harmOf(pod, { [rollout.key]: value }) !== null))
@@ -154,7 +158,8 @@ export class Promises {
     if (pod === undefined || pod.isIll || this.#isSuspect(pod, sinceMs)) return;
     if (this.#deploymentOf(pod.service).instanceOf(pod)?.program.isHarmed === true) return;
     // A supervisor may be reacting to values that have never worked, but not to the last known good ones.
-    if (kind === 'rollback' || pod.leftMs < sinceMs) kernel().fail(`blame: a hold says "${name} ${cause}", which nothing has harmed`);
+    if ((kind === 'rollback' && !this.#untried.has(pod)) || pod.leftMs < sinceMs)
+      kernel().fail(`blame: a hold says "${name} ${cause}", which nothing has harmed`);
   }
 
   /** Every service with a serving instance has tested a published value. */
@@ -186,8 +191,9 @@ export class Promises {
   #isSuspect({ troubleMs, leftMs, service }: Pod, sinceMs: number): boolean {
     const { network } = this.#fleet;
     const hasLeftUnheard = leftMs >= sinceMs - VERDICT_MS && network.wasDisturbed(leftMs, leftMs + REPORT_MS);
-    // A released client says nothing about its health before a candidate, and names no failure.
-    const isUnknown = service.driver === 'released' && (troubleMs > -Infinity || network.wasDisturbed(sinceMs));
+    // A released client says nothing about its health before a candidate, and reports neither a failure nor a shutdown.
+    const isUnknown =
+      service.driver === 'released' && (troubleMs > -Infinity || Math.abs(leftMs - sinceMs) < TRANSIT_MS || network.wasDisturbed(sinceMs));
     return troubleMs >= sinceMs - VERDICT_MS || hasLeftUnheard || isUnknown || network.hadOutage(sinceMs);
   }
 
@@ -216,12 +222,18 @@ export class Promises {
     const running = program.values ?? {};
     if (this.#candidatesIn(program, values).length > 0) {
       // One that falls ill before it is held back takes the published values without waiting.
-      if (program.pod.isIll && past.held.length === 0) return;
-      if (before === null || this.#candidatesIn(program, running).length === 0)
+      if (program.pod.isIll && past.held.every(({ atMs }) => atMs <= this.releasedMs)) return;
+      const hasWorked = program.isServing && this.#worked.has(`${service.name} ${describe(running)}`);
+      // A write that has passed its check beneath one candidate is what the program ran before the next.
+      if (before === null || this.#candidatesIn(program, running).length === 0 || (hasWorked && this.#harmsAll(service, running)))
         past.before = { values: running, next: values, atMs: kernel().nowMs - lagMs(service) };
       return;
     }
     past.before = null;
+    if (before !== null && describe(before.values) !== describe(values)) this.#untried.add(program.pod);
+    else this.#untried.delete(program.pod);
+    // A released client takes every write without waiting.
+    if (service.driver === 'released') return;
     if (before === null || !program.isHarmed || this.#candidatesIn(program, running).length === 0) return;
     // One that has waited for its permit follows a rollback, and has not rejected anything.
     if (past.grantedMs > program.takenMs || this.harmOf(program.pod, before.values) !== null) return;

@@ -36,9 +36,12 @@ const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
   'a failure frees no permit before the report of the outage': [1_100_994],
   'an instance that tests one rollout does not accept another whose keys it ignores': [4_500_085, 4_600_313],
   'the fix of a hold is paced after an immediate rollback, also for the instance that has failed': [5_306_552, 5_400_744],
+  'an offer that is collected after a disconnection keeps to the limit': [5_307_664],
+  'a hold stops its write also without the candidate, or the other write, that it failed with': [5_407_254, 10_200_049],
+  'a candidate on one instance does not cancel the healthy return of another': [5_313_057],
   'the checks keep to the conditions of the guide': [
     1946, 2217, 2330, 2341, 2392, 2468, 2796, 2846, 1_515_109, 3_010_479, 3_010_664, 4_300_170, 4_200_909, 4_801_158, 4_801_844, 4_900_245,
-    5_201_096,
+    5_201_096, 5_301_943, 5_412_962, 5_307_373, 5_406_125, 5_306_480, 5_410_088, 5_410_130, 5_412_851, 10_200_234,
   ],
 };
 
