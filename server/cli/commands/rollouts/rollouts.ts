@@ -144,6 +144,8 @@ function endText(rollout: Rollout): string {
     : [`it was rolled back. To try again: confman rollout start ${namespace} ${number}`, ...returnLines(rollout)].join('\n  ');
 }
 
+const KEEPS_CANDIDATE = 'instances that would get a held write keep the candidate until the hold ends, also with --immediate';
+
 export function control(action: RolloutAction): (run: Run, args: readonly string[]) => Promise<undefined> {
   return async (run, args) => {
     await withClient(run, async (connection) => {
@@ -161,8 +163,10 @@ export function control(action: RolloutAction): (run: Run, args: readonly string
         throw ended?.id === id ? new CommandError(`${explain(cause)}\n  ${endText(ended)}`, EXIT.conflict, { cause }) : cause;
       }
       const data = await latest();
+      const restarts = action === 'rollback' ? await restartsOf(connection, name.namespace) : undefined;
+      const holds = restarts?.holds.some(({ kind }) => kind === 'write') === true ? [KEEPS_CANDIDATE, ...holdLines(restarts)] : [];
       await print(run.io, output, data, () =>
-        linesText([`${name.namespace} #${name.number}: ${data.status}`, ...resumeLines(data), ...returnLines(data)]),
+        linesText([`${name.namespace} #${name.number}: ${data.status}`, ...resumeLines(data), ...returnLines(data), ...holds]),
       );
     });
   };

@@ -15,6 +15,7 @@ interface More {
   readonly who?: string;
   readonly values?: string;
   readonly failure?: object;
+  readonly node?: number;
 }
 
 /** @returns the state of the permit, or the error code */
@@ -22,11 +23,11 @@ async function say(
   bed: RolloutFixture,
   instance: string,
   status: string,
-  { part = { keys: ['a'] }, who, headers: added, ...more }: More = {},
+  { part = { keys: ['a'] }, who, node = 1, headers: added, ...more }: More = {},
 ): Promise<unknown> {
   const body = { sequence: ++sequence, status, values: 'bad', namespaces: [{ namespace: bed.n.name, ...part }], ...more };
   const headers = { ...bed.headers(instance, who), 'x-confman-service': 'web', ...added };
-  const response = await bed.n.bed.apis.apps[1]!.inject({ method: 'POST', url: '/api/v1/permits', headers, body });
+  const response = await bed.n.bed.apis.apps[node]!.inject({ method: 'POST', url: '/api/v1/permits', headers, body });
   const { state, code } = response.json<Record<string, unknown>>();
   return state ?? code;
 }
@@ -82,6 +83,21 @@ test('the publication of a rollout names it, so that an instance which has misse
     'waiting',
   ]);
   for (const number of [3, 2, 1]) await say(bed, `instance-${number}`, 'cancelled', { part });
+});
+
+test('an instance that has moved to another node counts once', async () => {
+  const bed = await held();
+  const { apps } = bed.n.bed.apis;
+  const heldAt = async (node: number): Promise<unknown> =>
+    /condition="held"} (\d+)$/m.exec((await apps[node]!.inject({ url: '/metrics', headers: bed.headers('instance-2') })).body)?.[1];
+  for (const node of [1, 0]) {
+    void say(bed, 'instance-2', 'held', { node });
+    await expect.poll(async () => heldAt(node)).toBe('1');
+  }
+  expect(await restarts(bed)).toMatchObject({ counts: { held: 1 }, instances: [{ name: 'instance-2' }] });
+  await bed.n.bed.api.post(`${bed.n.path}/restarts/release`, {});
+  await bed.n.setPolicy({});
+  await expect.poll(async () => bed.until({}).then(async () => (await restarts(bed)).instances)).toEqual([]);
 });
 
 test('a failure holds back the rest and raises an alert, until an editor releases them', async () => {

@@ -3,6 +3,7 @@ import { SERVICES_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import { CONDITIONS, type Condition } from '../../../../lib/contract/restarts.ts';
 import type { InstanceCondition, Restarts } from '../../../../lib/contract/schemas/restarts.ts';
 import { covers } from '../../../../lib/contract/scope.ts';
+import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { encodePrincipal } from '../../../auth/principal.ts';
 import type { RelayAnswer, RelayRequest } from '../../../engine/types.ts';
 import type { Services } from '../../../services/context.ts';
@@ -10,6 +11,7 @@ import { systemCall } from '../../../services/routing/group-client.ts';
 import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
 import type { HoldRow, Scope } from '../../../state/types.ts';
 import { unavailableOf } from '../conditions.ts';
+import { sum } from '../tally.ts';
 import { PermitAgent } from './agent.ts';
 import { Fallbacks } from './fallbacks.ts';
 import { PermitJob } from './job.ts';
@@ -24,7 +26,12 @@ export interface Selector {
   readonly scope: Scope;
 }
 
-type Conditions = Pick<Restarts, 'counts' | 'returning' | 'instances' | 'unavailable'>;
+type Counts = Pick<Restarts, 'counts' | 'returning'>;
+interface Conditions extends Counts, Pick<Restarts, 'instances' | 'unavailable'> {
+  /** The id of each of `instances`, or else its name. Nodes up to 0.4.0 send none. */
+  readonly processes?: readonly string[];
+}
+type ProcessCondition = InstanceCondition & { readonly process?: string };
 type NodeMethod = readonly [string, (body: RelayRequest['body']) => RelayAnswer];
 
 const selects = ({ namespace, scope }: Selector, name: string): boolean => (namespace === null ? covers(scope, name) : name === namespace);
@@ -32,6 +39,10 @@ const countsOf = (count: (condition: Condition) => number): Restarts['counts'] =
   fallback: count('fallback'),
   held: count('held'),
   waiting: count('waiting'),
+});
+const countAll = (all: readonly InstanceCondition[]): Counts => ({
+  counts: countsOf((condition) => all.filter((one) => one.condition === condition).length),
+  returning: all.filter(({ kind }) => kind === 'rollback').length,
 });
 
 function nodeMethod(method: string, respond: (question: unknown) => object | null): NodeMethod {
@@ -106,18 +117,19 @@ export class RestartNode {
 
   /** The instances on this node that do not run the current values. */
   local(selector: Selector): Conditions {
-    const waiting = this.agent.waiting.flatMap(({ ask: { name, status, claims }, returning }) =>
-      claims.flatMap(({ namespace, kind }): InstanceCondition | [] => {
+    const waiting = this.agent.waiting.flatMap(({ ask: { instance: process, name, status, claims }, returning }) =>
+      claims.flatMap(({ namespace, kind }): ProcessCondition | [] => {
         if (kind === 'unchanged') return [];
         const why = kind === 'candidate' ? {} : { kind: returning.includes(namespace) ? 'rollback' : kind };
-        return { namespace, name, condition: status === 'held' ? 'held' : 'waiting', ...why };
+        return { process, namespace, name, condition: status === 'held' ? 'held' : 'waiting', ...why };
       }),
     );
     const all = [...this.fallbacks.all, ...waiting].filter(({ namespace }) => selects(selector, namespace));
+    const shown = listed<ProcessCondition>(all);
     return {
-      counts: countsOf((condition) => all.filter((one) => one.condition === condition).length),
-      returning: all.filter(({ kind }) => kind === 'rollback').length,
-      instances: listed(all),
+      ...countAll(all),
+      instances: shown.map((one) => ({ ...one, process: undefined })),
+      processes: shown.map(({ process, name }) => process ?? name),
       unavailable: unavailableOf(this.job.conditions((namespace) => selects(selector, namespace))).slice(0, LISTED_MAX),
     };
   }
@@ -132,15 +144,15 @@ export class RestartNode {
       others.map(async (node) => (isKnown ? this.#ask<Conditions>(node, RESTARTS_METHOD, selector) : null)),
     );
     const parts = [this.local(selector), ...responses.filter((part) => part !== null)];
-    const all = parts.flatMap(({ instances }) => instances);
-    // A reader that has changed its node has reported its fallback to both.
-    const fallbacks = new Map(all.filter(({ condition }) => condition === 'fallback').map((one) => [`${one.namespace} ${one.name}`, one]));
-    const instances = [...fallbacks.values(), ...all.filter(({ condition }) => condition !== 'fallback')];
-    const counts = countsOf((condition) => parts.reduce((sum, part) => sum + part.counts[condition], 0));
+    // An instance that has changed its node is listed by both for a while.
+    const all = parts.flatMap(({ instances, processes = [] }) => instances.map((one, at) => ({ one, process: processes[at] ?? one.name })));
+    const copies = [...groupBy(all, ({ one, process }) => `${one.namespace} ${one.condition === 'fallback'} ${process}`).values()];
+    const duplicates = copies.flatMap((same) => same.slice(1)).map(({ one }) => one);
+    const total = (count: (part: Counts) => number): number => sum(parts, count) - count(countAll(duplicates));
     return {
-      counts: { ...counts, fallback: counts.fallback - (all.length - instances.length) },
-      returning: parts.reduce((sum, { returning }) => sum + returning, 0),
-      instances: listed(instances),
+      counts: countsOf((condition) => total(({ counts }) => counts[condition])),
+      returning: total(({ returning }) => returning),
+      instances: listed(copies.flatMap(([first]) => first?.one ?? [])),
       unavailable: parts.flatMap(({ unavailable = [] }) => unavailable).slice(0, LISTED_MAX),
       missing: others.filter((_, at) => responses[at] === null),
     };
@@ -156,7 +168,7 @@ export class RestartNode {
   }
 }
 
-function listed(all: readonly InstanceCondition[]): InstanceCondition[] {
+function listed<T extends InstanceCondition>(all: readonly T[]): T[] {
   const order = ({ condition }: InstanceCondition): number => CONDITIONS.indexOf(condition);
   return all.toSorted((a, b) => order(a) - order(b) || (a.name < b.name ? -1 : 1)).slice(0, LISTED_MAX);
 }
