@@ -63,8 +63,10 @@ export function withUncoveredKeys(
   { from, to }: Switch,
   forced?: string,
 ): readonly NamespaceSwitch[] {
-  const uncovered = pending
-    .filter((one) => one.digest !== forced && contains(to, one) && !contains(from, one))
+  const contained = pending.filter((one) => contains(to, one));
+  const failed = new Set(contained.find(({ digest }) => digest === forced)?.changes.map(({ namespace, key }) => `${namespace} ${key}`));
+  const uncovered = contained
+    .filter((one) => !contains(from, one) && one.changes.some(({ namespace, key }) => !failed.has(`${namespace} ${key}`)))
     .flatMap(({ changes }) => changes);
   if (uncovered.length === 0 || parts.every(({ leaves }) => leaves === undefined)) return parts;
   const all = [...new Set(uncovered.map(({ key }) => key))];

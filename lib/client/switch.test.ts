@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type PendingWrite, pendingWrites } from './pending-writes.ts';
+import { type PendingWrite, pendingWrites, withUncoveredKeys } from './pending-writes.ts';
 import { digestOf, pacedParts } from './switch.ts';
 import { mergeLayers } from './view/merge.ts';
 import type { Snapshot } from './view/state.ts';
@@ -61,4 +61,11 @@ test('a write that a candidate has covered stays pending when another candidate 
   });
   const pending = pendingWrites([], { from: [BASE], to: [over('fix', { a: 3, b: 1 })] });
   expect(pendingWrites(pending, { from: [over('fix', { a: 3, b: 1 })], to: [over('other', { a: 2, b: 2 })] })).toHaveLength(1);
+});
+
+test('a forced return is no trial of the failed write, under whichever digest that is pending', () => {
+  const pending = ['failed', 'with-candidate'].map((digest) => ({ digest, changes: [{ namespace: 'shop', key: 'a', value: '1' }] }));
+  const change = { from: [CANDIDATE], to: [BASE] };
+  expect(withUncoveredKeys(pacedParts(change), pending, change)).toMatchObject([{ keys: ['a'] }]);
+  expect(withUncoveredKeys(pacedParts(change), pending, change, 'failed')).toEqual(pacedParts(change));
 });

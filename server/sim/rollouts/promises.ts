@@ -37,6 +37,8 @@ const namesOf = (programs: readonly Program[]): string => programs.map(({ pod })
 
 /** What is remembered about one program. */
 interface Past {
+  /** The values with which its instance started. */
+  first?: Values;
   /** The published values that it lacked, each time that it was told that it is held back. */
   readonly held: { readonly values: Values; readonly atMs: number }[];
   /** What it ran before its present candidates, and what it got with the first of them. */
@@ -85,6 +87,9 @@ export class Promises {
     // Released clients take no permits, so only their stages are paced.
     if (service.driver === 'released' && (scenario.steps.some(({ action }) => action.type === 'write') || this.#hasEndedRollout())) return;
     const deployment = this.#deploymentOf(service);
+    // An instance that started with held values has seen no write, so their release is part of an immediate rollback.
+    const isForcedRelease = this.forcedMs > -Infinity && this.releasedMs > decidedMs - SILENT_MS;
+    if (isForcedRelease && deployment.programs.some((one) => this.#harmsAll(service, this.#pastOf(one).first ?? {}))) return;
     const isKnown = ({ seenDownMs }: Program): boolean =>
       service.driver !== 'released' && seenDownMs + TRANSIT_MS <= decidedMs && !network.wasDisturbed(decidedMs);
     // A new leader learns of a permit only from its holder.
@@ -126,6 +131,7 @@ export class Promises {
   }
 
   onValues(program: Program, values: Values): void {
+    this.#pastOf(program).first ??= program.values ?? {};
     this.#checkHeld(program, values);
     this.#checkReturn(program, values);
     for (const [key, value] of this.#candidatesIn(program, values)) this.#checkShare(program, key, value);
@@ -142,8 +148,7 @@ export class Promises {
     if (head.state === 'paused' && !this.#isTrue(code, pods)) kernel().fail(`cause: ${value} is paused, and this is not so: ${text}`);
     if (head.state !== 'rolled-back' || (code !== 'rejected' && code !== 'silent' && code !== 'timeout')) return;
     if (code === 'silent' && this.#fleet.network.hadOutage(kernel().nowMs - SILENT_MS, LOSS_MS)) return;
-    // The timeout of the scenarios leaves no time to retry lost requests.
-    if (code === 'timeout' && pods.some(({ name }) => this.#fleet.network.hadLoss(selectedMs.get(name) ?? 0))) return;
+    if (code === 'timeout' && pods.some((pod) => this.#wasDelayedByLoss(pod, selectedMs.get(pod.name) ?? 0))) return;
     // The successor of a silent process has the same name, and may have been selected meanwhile.
     const sinceMs = /sent no report|stopped reporting/.test(text) ? rollout.firstSelectedMs : selectedMs;
     if (!pods.some((pod) => this.#isSuspect(pod, sinceMs.get(pod.name) ?? 0) || this.harmOf(pod, { [rollout.key]: value }) !== null))
@@ -160,6 +165,14 @@ export class Promises {
     // A supervisor may be reacting to values that have never worked, but not to the last known good ones.
     if ((kind === 'rollback' && !this.#untried.has(pod)) || pod.leftMs < sinceMs)
       kernel().fail(`blame: a hold says "${name} ${cause}", which nothing has harmed`);
+  }
+
+  /** The timeout of the scenarios leaves no time to retry lost requests. A permit has to arrive within 30 s of the loss all the same. */
+  #wasDelayedByLoss(pod: Pod, selectedMs: number): boolean {
+    const program = this.#deploymentOf(pod.service).instanceOf(pod)?.program;
+    const grantedMs = program === undefined ? 0 : this.#pastOf(program).grantedMs;
+    const untilMs = grantedMs > selectedMs ? grantedMs : kernel().nowMs;
+    return untilMs - selectedMs > REPORT_MS && this.#fleet.network.hadLoss(Math.max(selectedMs, untilMs - SILENT_MS));
   }
 
   /** Every service with a serving instance has tested a published value. */

@@ -22,7 +22,7 @@ class Fleet {
     this.say(range(size), 'requested');
   }
 
-  say(ids: readonly number[], status: Ask['status'], more: Partial<Ask> = {}): void {
+  say(ids: readonly number[], status: Ask['status'], more: Partial<Ask> = {}, agent = 'n1'): void {
     const asks = ids.map((id) => {
       const first = {
         instance: `i${id}`,
@@ -38,7 +38,7 @@ class Fleet {
       this.#asks.set(id, ask);
       return [id, ask] as const;
     });
-    for (const [id, state] of this.coordinator.exchange({ agent: 'n1', asks }, this.#nowMs)) this.states.set(id, state);
+    for (const [id, state] of this.coordinator.exchange({ agent, asks }, this.#nowMs)) this.states.set(id, state);
   }
 
   in(state: PermitState): readonly number[] {
@@ -72,6 +72,19 @@ test('a rollback takes a quarter of a service at a time, and a failing instance 
   expect(fleet.in('granted')).toEqual([1, 9]);
   fleet.say([1, 9], 'healthy');
   expect(fleet.in('granted')).toEqual([2, 3]);
+});
+
+test.each([
+  ['repeats the request', [1]],
+  ['only polls', []],
+])('an offer is withdrawn if another instance goes down before its node %s', (_, repeated) => {
+  const fleet = new Fleet('rollback', 2);
+  fleet.say([0], 'healthy', {}, 'n2');
+  fleet.say([0], 'failing', {}, 'n2');
+  fleet.say(repeated, 'waiting');
+  expect(fleet.in('waiting')).toEqual([1]);
+  fleet.say([0], 'ready', {}, 'n2');
+  expect(fleet.in('granted')).toEqual([1]);
 });
 
 test('a write goes to one instance of each service before the others follow', () => {

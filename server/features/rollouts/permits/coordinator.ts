@@ -36,7 +36,8 @@ export class Coordinator {
   readonly #sizes = new Map<string, ReadonlyMap<string, number>>();
   /** Failures that are handled, so that a repeated report does not undo a release. */
   readonly #failures = new Map<string, number>();
-  readonly #outboxes = new Map<string, { readonly atMs: number; readonly verdicts: Verdict[] }>();
+  /** By node, the open requests whose state has changed since its last batch. */
+  readonly #outboxes = new Map<string, { readonly atMs: number; readonly requests: Map<number, Ticket> }>();
   /** Pools in which somebody may be next. */
   readonly #changed = new Set<Pool>();
   #nowMs: number;
@@ -83,8 +84,7 @@ export class Coordinator {
     this.#advance(nowMs);
     const states = [...availabilities, ...asks].map(([id, ask]): Verdict => [id, this.#receive(ask, [agent, id])]);
     this.#admit();
-    const later = this.#outboxes.get(agent)?.verdicts ?? [];
-    this.#outboxes.delete(agent);
+    const later = this.#drain(agent);
     const atLimit = new Set(asks.flatMap(([id, ask]) => (this.#isAtLimit(ask) ? id : [])));
     const latest = new Map([...states, ...later].map(([id, state]) => [id, state]));
     return [...latest].map(([id, state]) => (atLimit.has(id) ? [id, state, true] : [id, state]));
@@ -152,7 +152,7 @@ export class Coordinator {
     return stateOf(ticket);
   }
 
-  /** An instance that was disconnected collects its offer late. By then, others may have gone down or failed with its values. */
+  /** An instance or node that was disconnected collects an offer late. By then, others may have gone down or failed with its values. */
   #hasValidOffer(ticket: Ticket): boolean {
     return ticket.phase === 'offered' && ticket.places.every((place) => this.#hasRoom(place, 1)) && this.#holdsOf(ticket).length === 0;
   }
@@ -274,10 +274,17 @@ export class Coordinator {
 
   #tell(ticket: Ticket, phase: Ticket['phase']): void {
     const [agent, id] = ticket.replyTo;
-    const outbox = this.#outboxes.get(agent) ?? { atMs: this.#nowMs, verdicts: [] };
+    const outbox = this.#outboxes.get(agent) ?? { atMs: this.#nowMs, requests: new Map<number, Ticket>() };
     this.#move(ticket, phase);
-    outbox.verdicts.push([id, stateOf(ticket)]);
+    outbox.requests.set(id, ticket);
     this.#outboxes.set(agent, outbox);
+  }
+
+  #drain(agent: string): readonly Verdict[] {
+    const requests = [...(this.#outboxes.get(agent)?.requests ?? [])].filter(([, ticket]) => continues(ticket, 'waiting'));
+    this.#outboxes.delete(agent);
+    for (const [, ticket] of requests) if (ticket.phase === 'offered' && !this.#hasValidOffer(ticket)) this.#consider(ticket);
+    return requests.map(([id, ticket]) => [id, stateOf(ticket)]);
   }
 
   /** Applies a change of the holds to a queue. */

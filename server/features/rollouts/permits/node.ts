@@ -145,8 +145,10 @@ export class RestartNode {
     );
     const parts = [this.local(selector), ...responses.filter((part) => part !== null)];
     // An instance that has changed its node is listed by both for a while.
-    const all = parts.flatMap(({ instances, processes = [] }) => instances.map((one, at) => ({ one, process: processes[at] ?? one.name })));
-    const copies = [...groupBy(all, ({ one, process }) => `${one.namespace} ${one.condition === 'fallback'} ${process}`).values()];
+    const all = parts.flatMap(({ instances, processes = [] }) =>
+      instances.map((one, at) => ({ one, id: one.condition === 'fallback' ? `fallback ${one.name}` : processes[at] })),
+    );
+    const copies = [...groupBy(all, ({ one, id }) => (id === undefined ? one : `${one.namespace} ${id}`)).values()];
     const duplicates = copies.flatMap((same) => same.slice(1)).map(({ one }) => one);
     const total = (count: (part: Counts) => number): number => sum(parts, count) - count(countAll(duplicates));
     return {
