@@ -239,13 +239,15 @@ export class Permits {
     return { values, namespaces, contained, wasHeld: (this.#delay ?? this.#holding?.target)?.wasHeld === true };
   }
 
-  /** Whether the permit is for a candidate that was withdrawn before the switch. It must not cover other values, which may be held. */
+  /** Whether a candidate was withdrawn between the permit and the switch. The permit must not cover other values, which may be held. */
   #isObsolete({ from, to, failing }: Switch): boolean {
     if (this.#holding === null || failing === true) return false;
     const { origin, target } = this.#holding;
-    const offered = pacedParts({ from, to }).map(({ candidate }) => candidate);
+    const parts = pacedParts({ from, to });
+    const offered = parts.map(({ candidate }) => candidate);
+    const isNewReturn = parts.some(({ leaves }) => leaves !== undefined && target.namespaces.every((part) => part.leaves !== leaves));
     const isUnused = from.every((snapshot, at) => snapshot === origin[at]);
-    return isUnused && target.namespaces.some(({ candidate }) => candidate !== undefined && !offered.includes(candidate));
+    return isUnused && (isNewReturn || target.namespaces.some(({ candidate }) => candidate !== undefined && !offered.includes(candidate)));
   }
 
   #noteHeld(change: Switch, target: Target, delay: Delay): void {

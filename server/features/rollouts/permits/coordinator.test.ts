@@ -87,6 +87,14 @@ test.each([
   expect(fleet.in('granted')).toEqual([1]);
 });
 
+test('an offer that was collected through another node is not withdrawn by the first', () => {
+  const fleet = new Fleet('rollback', 3);
+  fleet.say([0], 'healthy', {}, 'n2');
+  fleet.say([1], 'waiting', {}, 'n2');
+  fleet.say([0], 'failing', {}, 'n2');
+  expect(fleet.in('granted')).toEqual([1]);
+});
+
 test('a write goes to one instance of each service before the others follow', () => {
   const fleet = new Fleet('write', 12);
   fleet.say([20, 21], 'requested', { service: 'worker' });

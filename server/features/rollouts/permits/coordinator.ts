@@ -146,6 +146,8 @@ export class Coordinator {
     if (ticket === null) return isAsking(status) ? 'waiting' : 'none';
     if (isAsking(status)) {
       if (!this.#hasValidOffer(ticket)) this.#consider(ticket);
+      // A failure later in the same batch withdraws the offer.
+      if (ticket.phase === 'offered') this.#post(ticket);
     } else if (status === 'switching') this.#renew(ticket);
     else if (status === 'unready' || status === 'failing') this.#move(ticket, 'down');
     else if (status === 'healthy' || status === 'proven') this.#prove(ticket);
@@ -273,15 +275,21 @@ export class Coordinator {
   }
 
   #tell(ticket: Ticket, phase: Ticket['phase']): void {
+    this.#move(ticket, phase);
+    this.#post(ticket);
+  }
+
+  #post(ticket: Ticket): void {
     const [agent, id] = ticket.replyTo;
     const outbox = this.#outboxes.get(agent) ?? { atMs: this.#nowMs, requests: new Map<number, Ticket>() };
-    this.#move(ticket, phase);
     outbox.requests.set(id, ticket);
     this.#outboxes.set(agent, outbox);
   }
 
   #drain(agent: string): readonly Verdict[] {
-    const requests = [...(this.#outboxes.get(agent)?.requests ?? [])].filter(([, ticket]) => continues(ticket, 'waiting'));
+    const requests = [...(this.#outboxes.get(agent)?.requests ?? [])].filter(
+      ([id, ticket]) => continues(ticket, 'waiting') && ticket.replyTo[0] === agent && ticket.replyTo[1] === id,
+    );
     this.#outboxes.delete(agent);
     for (const [, ticket] of requests) if (ticket.phase === 'offered' && !this.#hasValidOffer(ticket)) this.#consider(ticket);
     return requests.map(([id, ticket]) => [id, stateOf(ticket)]);
