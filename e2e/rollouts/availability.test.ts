@@ -48,6 +48,9 @@ test.concurrent('seven of ten keep serving through a good rollout, and through a
   expect(await web.fleet.until()).toMatchObject({ state: 'rolled-back', stage: 2, cause: 'rejected' });
   await web.serve('better');
   expect(mostAtOnce((await stop()).filter(({ pod }) => pod !== failing))).toBeOneOf([1, 2, 3]);
+  const { out } = await web.fleet.cli('rollout', 'status', web.fleet.namespace);
+  expect(out).toContain('rolled back');
+  expect(out).not.toContain('applying');
   expect(web.pods.map(({ values, exits }) => [values, exits])).toEqual(
     web.pods.map(() => [['good', 'better', 'crash-later', 'better'], 0]),
   );

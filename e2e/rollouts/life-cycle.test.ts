@@ -100,8 +100,8 @@ describe.concurrent('a held instance', () => {
     await web.fleet.start('better', { stages: [100], bake: 'manual' });
     await web.fleet.until(({ counts }) => counts.accepted === 1);
 
-    const { stdout } = await web.fleet.cli('rollout', 'rollback', namespace, '--immediate');
-    expect(stdout).toMatch(/keep the candidate until the hold ends.*\n.*web is held back/);
+    const { out } = await web.fleet.cli('rollout', 'rollback', namespace, '--immediate');
+    expect(out).toMatch(/keep the candidate until the hold ends.*\n.*web is held back/);
     await holdsOne();
     await client.config.put(namespace, 'v', { value: 'good' });
     await web.serve('good', held);

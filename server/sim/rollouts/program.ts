@@ -57,8 +57,8 @@ export class Program {
   isInterrupted = false;
   /** Whether its present values have made it fail. */
   isHarmed = false;
-  /** Whether a check or an exit has ever shown that. */
-  hasShownHarm = false;
+  /** The values that it had when a check showed that. */
+  readonly failedChecksWith = new Set<string>();
   /** Whether it was known to serve when it was last given values. */
   wasServing = false;
   readonly #listener: ProgramListener;
@@ -119,7 +119,8 @@ export class Program {
     const state = this.#state;
     this.#notePassing();
     if (this.isServing) return 200;
-    this.hasShownHarm ||= this.isHarmed && state !== 'hang' && !this.isLeaving;
+    if (this.isHarmed && state !== 'hang' && !this.isLeaving)
+      for (const value of Object.values(this.values ?? {})) this.failedChecksWith.add(value);
     this.seenDownMs = Math.min(this.seenDownMs, kernel().nowMs + (state === 'hang' ? REPORT_MS : 0));
     return state === 'hang' ? 'hangs' : state === 'stopped' || state === 'starting' ? 'refused' : 500;
   }

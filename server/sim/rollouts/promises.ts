@@ -33,12 +33,13 @@ const RENEWAL_MS = 10_000;
 const PATIENCE_MS = 120_000;
 
 const lagMs = (service: Service): number => reactionMs(service) + TRANSIT_MS;
+const includes = (values: Values, part: Values): boolean => Object.entries(part).every(([key, value]) => values[key] === value);
 const namesOf = (programs: readonly Program[]): string => programs.map(({ pod }) => pod.name).join(', ');
 
 /** What is remembered about one program. */
 interface Past {
-  /** The values with which its instance started. */
-  first?: Values;
+  /** The values that it has had, and when each was replaced. */
+  readonly ran: { readonly values: Values; readonly untilMs: number }[];
   /** The published values that it lacked, each time that it was told that it is held back. */
   readonly held: { readonly values: Values; readonly atMs: number }[];
   /** What it ran before its present candidates, and what it got with the first of them. */
@@ -87,9 +88,6 @@ export class Promises {
     // Released clients take no permits, so only their stages are paced.
     if (service.driver === 'released' && (scenario.steps.some(({ action }) => action.type === 'write') || this.#hasEndedRollout())) return;
     const deployment = this.#deploymentOf(service);
-    // An instance that started with held values has seen no write, so their release is part of an immediate rollback.
-    const isForcedRelease = this.forcedMs > -Infinity && this.releasedMs > decidedMs - SILENT_MS;
-    if (isForcedRelease && deployment.programs.some((one) => this.#harmsAll(service, this.#pastOf(one).first ?? {}))) return;
     const isKnown = ({ seenDownMs }: Program): boolean =>
       service.driver !== 'released' && seenDownMs + TRANSIT_MS <= decidedMs && !network.wasDisturbed(decidedMs);
     // A new leader learns of a permit only from its holder.
@@ -99,6 +97,9 @@ export class Promises {
       (deployment.instanceOf(other.pod)?.cutUntilMs ?? 0) > cluster.electedMs;
     const others = deployment.programs.filter((other) => other !== program && !other.hasReportedExit && !isUnheard(other));
     const down = others.filter((other) => !other.isServing && (other.isInterrupted || isKnown(other)));
+    // For an instance that has run the held values, they are no new write, so their release is part of an immediate rollback.
+    const isForcedRelease = this.forcedMs > -Infinity && this.releasedMs > decidedMs - SILENT_MS;
+    if (isForcedRelease && [program, ...down].some((one) => this.#hasRunBadWrite(one))) return;
     if (down.length >= unavailableLimit(scenario.plan.maxUnavailable, this.#sizeSince(service, decidedMs - SILENT_MS)))
       kernel().fail(`availability: ${name} is stopped while these are down: ${namesOf(down)}`);
   }
@@ -131,7 +132,7 @@ export class Promises {
   }
 
   onValues(program: Program, values: Values): void {
-    this.#pastOf(program).first ??= program.values ?? {};
+    this.#pastOf(program).ran.push({ values: program.values ?? {}, untilMs: kernel().nowMs });
     this.#checkHeld(program, values);
     this.#checkReturn(program, values);
     for (const [key, value] of this.#candidatesIn(program, values)) this.#checkShare(program, key, value);
@@ -148,7 +149,7 @@ export class Promises {
     if (head.state === 'paused' && !this.#isTrue(code, pods)) kernel().fail(`cause: ${value} is paused, and this is not so: ${text}`);
     if (head.state !== 'rolled-back' || (code !== 'rejected' && code !== 'silent' && code !== 'timeout')) return;
     if (code === 'silent' && this.#fleet.network.hadOutage(kernel().nowMs - SILENT_MS, LOSS_MS)) return;
-    if (code === 'timeout' && pods.some((pod) => this.#wasDelayedByLoss(pod, selectedMs.get(pod.name) ?? 0))) return;
+    if (code === 'timeout' && pods.some((pod) => this.#wasDelayed(pod, selectedMs.get(pod.name) ?? 0))) return;
     // The successor of a silent process has the same name, and may have been selected meanwhile.
     const sinceMs = /sent no report|stopped reporting/.test(text) ? rollout.firstSelectedMs : selectedMs;
     if (!pods.some((pod) => this.#isSuspect(pod, sinceMs.get(pod.name) ?? 0) || this.harmOf(pod, { [rollout.key]: value }) !== null))
@@ -167,12 +168,26 @@ export class Promises {
       kernel().fail(`blame: a hold says "${name} ${cause}", which nothing has harmed`);
   }
 
-  /** The timeout of the scenarios leaves no time to retry lost requests. A permit has to arrive within 30 s of the loss all the same. */
-  #wasDelayedByLoss(pod: Pod, selectedMs: number): boolean {
+  /** The scenarios' timeout has no room for two further restarts, or for lost requests. A permit has to follow a loss within 30 s. */
+  #wasDelayed(pod: Pod, selectedMs: number): boolean {
     const program = this.#deploymentOf(pod.service).instanceOf(pod)?.program;
-    const grantedMs = program === undefined ? 0 : this.#pastOf(program).grantedMs;
+    if (program === undefined) return false;
+    const { grantedMs, ran } = this.#pastOf(program);
+    if (ran.filter((one) => one.untilMs > selectedMs).length > 2) return true;
     const untilMs = grantedMs > selectedMs ? grantedMs : kernel().nowMs;
     return untilMs - selectedMs > REPORT_MS && this.#fleet.network.hadLoss(Math.max(selectedMs, untilMs - SILENT_MS));
+  }
+
+  #hasRunBadWrite(program: Program): boolean {
+    const isBadWrite = ([key, value]: [string, string]): boolean =>
+      this.#harms.has(value) && this.#candidatesIn(program, { [key]: value }).length === 0;
+    return this.#pastOf(program).ran.some(({ values }) => Object.entries(values).some(isBadWrite));
+  }
+
+  /** An instance that has failed with a write tries each later write as its fix, until it is known to serve again. */
+  #triesFix(program: Program): boolean {
+    const isWritten = this.#fleet.history.changedMs(program.pod.service.namespace) > program.takenMs;
+    return isWritten && (program.isHarmed || !program.wasServing) && this.#hasRunBadWrite(program);
   }
 
   /** Every service with a serving instance has tested a published value. */
@@ -221,9 +236,10 @@ export class Promises {
     const digest = this.#worked.get(`${service.name} ${describe(values)}`);
     if (digest !== undefined && !this.#heldDigests.has(digest)) return;
     const held = all.find(
-      (one) => one.atMs > this.releasedMs + TRANSIT_MS && Object.entries(one.values).every(([key, value]) => values[key] === value),
+      (one) => one.atMs > this.releasedMs + TRANSIT_MS && includes(values, one.values) && !includes(program.values ?? {}, one.values),
     );
-    if (held !== undefined) kernel().fail(`hold: ${name} was held back from ${describe(held.values)}, and gets that without a release`);
+    if (held !== undefined && !this.#triesFix(program))
+      kernel().fail(`hold: ${name} was held back from ${describe(held.values)}, and gets that without a release`);
   }
 
   /** A rejection returns an instance to what it ran before, apart from the writes that have reached it since. */
@@ -246,7 +262,7 @@ export class Promises {
     if (before !== null && describe(before.values) !== describe(values)) this.#untried.add(program.pod);
     else this.#untried.delete(program.pod);
     // A released client takes every write without waiting.
-    if (service.driver === 'released') return;
+    if (service.driver === 'released' || this.#triesFix(program)) return;
     if (before === null || !program.isHarmed || this.#candidatesIn(program, running).length === 0) return;
     // One that has waited for its permit follows a rollback, and has not rejected anything.
     if (past.grantedMs > program.takenMs || this.harmOf(program.pod, before.values) !== null) return;
@@ -262,7 +278,7 @@ export class Promises {
   #checkShare(program: Program, key: string, value: string): void {
     const { scenario, history } = this.#fleet;
     const { service } = program.pod;
-    if (!program.wasServing || program.values?.[key] === value || !this.#harmsAll(service, { [key]: value })) return;
+    if (!program.wasServing || program.isHarmed || program.values?.[key] === value || !this.#harmsAll(service, { [key]: value })) return;
     this.#reached.set(value, (this.#reached.get(value) ?? new Set()).add(program));
     const rollout = [...history.rollouts.values()].find((one) => one.value === value);
     const size = this.#sizeSince(service, Math.min(...(rollout?.selectedMs.values() ?? [])) - SILENT_MS);
@@ -277,7 +293,7 @@ export class Promises {
 
   /** Those that a bad candidate has reached, without those that were shut down before a check could fail. */
   #tested(value: string): readonly Program[] {
-    return [...(this.#reached.get(value) ?? [])].filter((program) => !program.isLeaving || program.hasShownHarm);
+    return [...(this.#reached.get(value) ?? [])].filter((program) => !program.isLeaving || program.failedChecksWith.has(value));
   }
 
   #candidatesIn({ pod }: Program, values: Values): readonly [string, string][] {
@@ -314,7 +330,7 @@ export class Promises {
   }
 
   #pastOf(program: Program): Past {
-    const past = this.#pasts.get(program) ?? { held: [], before: null, grantedMs: -Infinity, heardMs: 0 };
+    const past = this.#pasts.get(program) ?? { ran: [], held: [], before: null, grantedMs: -Infinity, heardMs: 0 };
     this.#pasts.set(program, past);
     return past;
   }

@@ -15,7 +15,7 @@ const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
   'an instance that starts ends the hold of a rollback in its source': [700_254],
   'a fix that fails late gets past a hold, and an immediate rollback does not': [1_402_280, 1_402_731, 1_500_489],
   'a write to another key uncovers no held values': [1_500_783, 10_000_144, 10_000_202, 10_000_434, 10_000_567, 10_000_580],
-  'the permit of a withdrawn candidate covers no held values': [10_003_780],
+  'the permit of a withdrawn candidate covers no held values': [10_003_780, 10_603_080, 10_610_929],
   'a failing canary that recovers counts for its stage': [10_003_126, 10_003_327],
   'a rejection returns to a fallback, not to a write that was never fetched': [10_003_753],
   'a fix in a source ends the hold in its consumer, and the other way round': [10_000_299, 10_005_989, 4_703_954, 4_804_573],
@@ -41,7 +41,8 @@ const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
   'a candidate on one instance does not cancel the healthy return of another': [5_313_057],
   'the checks keep to the conditions of the guide': [
     1946, 2217, 2330, 2341, 2392, 2468, 2796, 2846, 1_515_109, 3_010_479, 3_010_664, 4_300_170, 4_200_909, 4_801_158, 4_801_844, 4_900_245,
-    5_201_096, 5_301_943, 5_412_962, 5_307_373, 5_406_125, 5_306_480, 5_410_088, 5_410_130, 5_412_851, 10_200_234, 10_300_696,
+    5_201_096, 5_301_943, 5_412_962, 5_307_373, 5_406_125, 5_306_480, 5_410_088, 5_410_130, 5_412_851, 10_200_234, 10_300_696, 10_505_764,
+    10_510_105, 10_603_502, 10_604_103, 10_608_723, 10_610_508, 10_610_551, 10_611_614,
   ],
 };
 
