@@ -69,15 +69,15 @@ export default defineConfig({
     unstubEnvs: true,
     unstubGlobals: true,
     projects: [
-      project('architecture', ['server/architecture/**/*.test.ts'], shared),
+      project('architecture', ['testing/architecture/**/*.test.ts'], shared),
       project('unit', ['{lib,server,app,components}/**/*.test.{ts,tsx}', 'scripts/**/*.test.ts'], {
         ...shared,
-        exclude: ['server/architecture/**', 'server/cli/**', '**/*.api.test.ts', '**/*.sim.test.ts'],
+        exclude: ['testing/architecture/**', 'server/cli/**', '**/*.api.test.ts', '**/*.sim.test.ts'],
       }),
       // Its tests run the bundle that is shipped.
       project('cli', ['server/cli/**/*.test.ts'], { ...shared, ...SERVER_BUILT }),
       // It runs at a low priority, beside other stages.
-      project('sim', ['server/sim/**/*.sim.test.ts'], { ...shared, testTimeout: 1_800_000 }),
+      project('sim', ['testing/sim/**/*.sim.test.ts'], { ...shared, testTimeout: 1_800_000 }),
       project('api', ['{lib,server}/**/*.api.test.ts'], { ...shared, ...BUILT }),
       // The longest take a minute where nothing else runs.
       project('faults', ['e2e/faults/**/*.test.ts'], { ...shared, ...BUILT, testTimeout: 2 * HANGS_MS, hookTimeout: 2 * HANGS_MS }),

@@ -107,7 +107,7 @@ function hasPackages() {
   return existsSync(STAMP) ? isStamped(wantedPackages()) : isLockedTree();
 }
 
-/** Driver whose binding is compiled for the running version of Node. `server/sqlite/driver.ts` describes when it is used. */
+/** Driver whose binding is compiled for the running version of Node. `server/libraries/sqlite/driver.ts` describes when it is used. */
 const COMPILED = 'better-sqlite3';
 
 /**

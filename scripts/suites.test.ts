@@ -17,11 +17,11 @@ test('every listed file exists', () => {
 });
 
 test('the files that one suite lists are excluded from the other, which has all the rest', () => {
-  const project = { name: 'sim', include: ['server/sim/**'], exclude: ['dist'] };
+  const project = { name: 'sim', include: ['testing/sim/**'], exclude: ['dist'] };
   const files = LISTED['sim']!.files;
   expect(filesOf(project, 'quick')).toEqual({ include: files, exclude: ['dist'] });
-  expect(filesOf(project, 'long')).toEqual({ include: ['server/sim/**'], exclude: ['dist', ...files] });
-  expect(filesOf(project, 'all')).toEqual({ include: ['server/sim/**'], exclude: ['dist'] });
+  expect(filesOf(project, 'long')).toEqual({ include: ['testing/sim/**'], exclude: ['dist', ...files] });
+  expect(filesOf(project, 'all')).toEqual({ include: ['testing/sim/**'], exclude: ['dist'] });
 });
 
 test('a project that is split runs in both suites, and every other one in exactly one', () => {

@@ -4,7 +4,7 @@
  *
  * A proxy can do the same to TCP as a network: hold bytes back, temporarily or forever, and break connections. It cannot lose, repeat or
  * reorder bytes within a connection. Messages can overtake each other only if they use different connections of a pair, because each has
- * its own delays. `server/sim` tests lost, repeated and reordered messages.
+ * its own delays. `testing/sim` tests lost, repeated and reordered messages.
  */
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';

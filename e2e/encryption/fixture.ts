@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { expect, onTestFinished } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import type { EncryptionStatus } from '../../lib/contract/schemas/encryption.ts';
-import { idOfKey } from '../../server/encryption/keyring.ts';
+import { idOfKey } from '../../server/libraries/encryption/keyring.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { type ApiRequest, RealCluster, type RealClusterOptions } from '../cluster/cluster.ts';
 import { type RawAnswer, rawRequest } from '../cluster/http.ts';

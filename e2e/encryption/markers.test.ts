@@ -1,6 +1,6 @@
 /** With encryption, nothing that a cluster stores reveals a value. */
 import { describe, expect, test } from 'vitest';
-import { idOfKey } from '../../server/encryption/keyring.ts';
+import { idOfKey } from '../../server/libraries/encryption/keyring.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from './fixture.ts';
 import { expectPurgeAndActivationToRemoveTraces } from './lifecycle.ts';
 import { LOGS } from './logs.ts';

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
-import { idOfKey } from '../../server/encryption/keyring.ts';
+import { idOfKey } from '../../server/libraries/encryption/keyring.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { expectAllWritten } from '../cluster/convergence.ts';
 import { type Build, buildOfCommit, hasCommit, PRE_RELEASE } from '../cluster/builds.ts';

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { idOfKey } from '../../server/encryption/keyring.ts';
+import { idOfKey } from '../../server/libraries/encryption/keyring.ts';
 import { confman } from '../cluster/cli.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from './fixture.ts';
 import { RAFT } from './logs.ts';

@@ -4,7 +4,7 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
-import { idOfKey } from '../../server/encryption/keyring.ts';
+import { idOfKey } from '../../server/libraries/encryption/keyring.ts';
 import { connectWriter } from '../../server/state/database.ts';
 import { revisionHash } from '../../server/state/value-hash.ts';
 import { expectEqualContents } from '../cluster/convergence.ts';

@@ -1,7 +1,7 @@
 /** Searches everything that a cluster stores for byte sequences that reveal a value. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { idOfKey } from '../../server/encryption/keyring.ts';
+import { idOfKey } from '../../server/libraries/encryption/keyring.ts';
 import { connectReader } from '../../server/state/database.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';

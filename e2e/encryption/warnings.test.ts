@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
-import { idOfKey } from '../../server/encryption/keyring.ts';
+import { idOfKey } from '../../server/libraries/encryption/keyring.ts';
 import { confman } from '../cluster/cli.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { freePorts } from '../cluster/ports.ts';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { Database } from '../../server/sqlite/driver.ts';
+import { Database } from '../../server/libraries/sqlite/driver.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { hasPostgres, PostgresServer } from '../../server/external-log/testing/postgres-server.ts';
-import { Database } from '../../server/sqlite/driver.ts';
+import { Database } from '../../server/libraries/sqlite/driver.ts';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster, type RealClusterOptions } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import type { Plugin } from 'esbuild';
 import { bundleServer } from '../../scripts/bundle.mjs';
-import { mutate } from '../../server/sim/mutant-simulation.ts';
+import { mutate } from '../../testing/sim/mutant-simulation.ts';
 import type { ProcessMutant } from './mutants.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');

@@ -1,10 +1,10 @@
 /** Judges the evidence of a run. The functions are pure, so that tests can show how each rule fails (`e2e/faults/checker.test.ts`). */
-import { checkLinearizable } from '../../server/history/linearizability.ts';
-import { linearizablePart } from '../../server/history/linearizable-part.ts';
-import { KEY_VALUE } from '../../server/history/models/key-value.ts';
-import { elementFor, type RecordedOperation } from '../../server/history/record.ts';
-import { reportSessions, reportVerdict } from '../../server/history/report.ts';
-import { checkSessions } from '../../server/history/sessions/check-sessions.ts';
+import { checkLinearizable } from '../../testing/history/linearizability.ts';
+import { linearizablePart } from '../../testing/history/linearizable-part.ts';
+import { KEY_VALUE } from '../../testing/history/models/key-value.ts';
+import { elementFor, type RecordedOperation } from '../../testing/history/record.ts';
+import { reportSessions, reportVerdict } from '../../testing/history/report.ts';
+import { checkSessions } from '../../testing/history/sessions/check-sessions.ts';
 import { type Watched, keyName } from './recorder.ts';
 
 /** A revision of a key, as the cluster shows it at the end of the run. */

@@ -1,8 +1,8 @@
 /**
  * Deliberate mistakes in the product, which the judgement of a run must find. Each changes the text of one file, and is built and run as
- * real processes. The mistakes in the Raft core are in `server/sim/mutants.ts`, where a simulated disk can lose data.
+ * real processes. The mistakes in the Raft core are in `testing/sim/mutants.ts`, where a simulated disk can lose data.
  */
-import type { Mutant } from '../../server/sim/mutants.ts';
+import type { Mutant } from '../../testing/sim/mutants.ts';
 import type { Finding } from './checker.ts';
 import type { FaultKind } from './profile.ts';
 

@@ -1,5 +1,5 @@
 /** Records all requests and answers of the clients in a run, so that they can be judged afterwards. */
-import type { RecordedOperation } from '../../server/history/record.ts';
+import type { RecordedOperation } from '../../testing/history/record.ts';
 
 /** An event that a consumer has received. It contains the changes of one applied command. */
 export interface WatchedEvent {

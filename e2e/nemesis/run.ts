@@ -4,7 +4,7 @@
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { formatRecordLines } from '../../server/history/formats/record-lines.ts';
+import { formatRecordLines } from '../../testing/history/formats/record-lines.ts';
 import { EtcdMembers } from '../../server/external-log/testing/etcd-members.ts';
 import { PostgresPair } from '../../server/external-log/testing/postgres-pair.ts';
 import type { StandbyStore } from '../../server/external-log/testing/standby-store.ts';

@@ -1,7 +1,7 @@
 /** A client with its own session. It sends the token of each answer with its next request, and records all requests and answers. */
 import { entryPath, namespacePath } from '../../lib/contract/api-paths.ts';
 import { formatToken, mergeTokens, parseToken } from '../../lib/contract/token.ts';
-import type { RecordedOperation, RecordedRead, RecordedWrite } from '../../server/history/record.ts';
+import type { RecordedOperation, RecordedRead, RecordedWrite } from '../../testing/history/record.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import type { RawAnswer } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';

@@ -1,5 +1,5 @@
 /** Clients of all kinds, which continue during all faults until they are told to end. */
-import type { RecordedRead } from '../../server/history/record.ts';
+import type { RecordedRead } from '../../testing/history/record.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { SeededRandom } from '../cluster/seeded-random.ts';
 import { Consumer } from './consumer.ts';

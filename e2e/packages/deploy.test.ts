@@ -13,9 +13,9 @@ import { PodDisruptionBudget } from 'kubernetes-models/policy/v1';
 import { Service } from 'kubernetes-models/v1';
 import { expect, test } from 'vitest';
 import { listenAddress } from '../../server/cli/commands/applications/probes/liveness.ts';
-import { loadNodeSettings } from '../../server/config/load-node-settings.ts';
-import { parseDurationMs } from '../../server/config/units.ts';
-import { readKeyFile } from '../../server/encryption/key-file.ts';
+import { loadNodeSettings } from '../../server/libraries/config/load-node-settings.ts';
+import { parseDurationMs } from '../../server/libraries/config/units.ts';
+import { readKeyFile } from '../../server/libraries/encryption/key-file.ts';
 import { DEPLOY, documents, nodeEnvironment, podOf, podProcess, processOf } from './manifests.ts';
 import type { Resource } from './manifests.ts';
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { keyFault, namespaceFault } from '../../lib/contract/names.ts';
 import { decodeText } from '../../lib/values/decode-text.ts';
-import { plainVersion } from '../config/units.ts';
+import { plainVersion } from '../libraries/config/units.ts';
 import { UsageError } from './exit.ts';
 import type { Io } from './io.ts';
 import type { Run } from './declaration.ts';

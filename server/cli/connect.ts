@@ -5,11 +5,11 @@ import { readFileIfAny } from '../../lib/client/node/atomic-file.ts';
 import { authoritiesIn } from '../../lib/client/node/certificate-authorities.ts';
 import { tokenIn } from '../../lib/client/node/token-file.ts';
 import { httpFetch } from '../../lib/client/node/http-fetch.ts';
-import { clientTable } from '../config/client-table.ts';
-import { readGeneratedSecret } from '../config/generated-secret.ts';
-import { allSettingNames } from '../config/setting-names.ts';
-import { resolveSettings } from '../config/sources.ts';
-import { isLoopback } from '../config/units.ts';
+import { clientTable } from '../libraries/config/client-table.ts';
+import { readGeneratedSecret } from '../libraries/config/generated-secret.ts';
+import { allSettingNames } from '../libraries/config/setting-names.ts';
+import { resolveSettings } from '../libraries/config/sources.ts';
+import { isLoopback } from '../libraries/config/units.ts';
 import { forwardingReads } from './forward-reads.ts';
 import { followingKeyFile } from './key-file.ts';
 import { CookieJar, savedLogin } from './saved-logins.ts';
@@ -17,9 +17,9 @@ import { historyOfToken, StateFile, stateFilePath } from './state-file.ts';
 import type { ConfmanClient } from '../../lib/client/create-client.ts';
 import type { Fetch } from '../../lib/client/fetch.ts';
 import type { ClientOptions, Notice, ReadOptions, WriteOptions } from '../../lib/client/types.ts';
-import type { OutputFormat } from '../config/client-table.ts';
-import type { Values } from '../config/setting.ts';
-import type { Resolved } from '../config/sources.ts';
+import type { OutputFormat } from '../libraries/config/client-table.ts';
+import type { Values } from '../libraries/config/setting.ts';
+import type { Resolved } from '../libraries/config/sources.ts';
 import type { Run } from './declaration.ts';
 import type { CommandKind } from './help/global-options.ts';
 import type { Io } from './io.ts';
@@ -56,7 +56,7 @@ const localEndpoint = 'http://127.0.0.1:6100';
 
 export async function resolveClientSettings(flags: Flags, io: Io): Promise<Resolved<typeof clientTable>> {
   const withFile = flags['config'] !== undefined || (io.env['CONFMAN_CONFIG'] ?? '') !== '';
-  const parseYaml = withFile ? (await import('../config/settings-yaml.ts')).parseSettingsYaml : (): unknown => ({});
+  const parseYaml = withFile ? (await import('../libraries/config/settings-yaml.ts')).parseSettingsYaml : (): unknown => ({});
   return resolveSettings(clientTable, { flags, env: io.env, parseYaml, otherNames: allSettingNames });
 }
 

@@ -1,6 +1,6 @@
 /** Exit codes of commands (docs/reference/cli.md), and the errors that lead to them. */
 import { isConfmanError } from '../../lib/client/errors.ts';
-import { SettingsError } from '../config/sources.ts';
+import { SettingsError } from '../libraries/config/sources.ts';
 
 export const EXIT = { ok: 0, other: 1, usage: 2, notFound: 3, conflict: 4, unavailable: 5, denied: 6, rolledBack: 7, drift: 8 } as const;
 /** Exit code of `run` if it fails before its program has started; `env` uses the same one. */

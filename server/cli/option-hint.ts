@@ -1,6 +1,6 @@
 /** Says what to type in place of an option that a command does not have, but other commands do. */
-import { COMMAND } from '../config/command-name.ts';
-import { nodeTable } from '../config/node-table.ts';
+import { COMMAND } from '../libraries/config/command-name.ts';
+import { nodeTable } from '../libraries/config/node-table.ts';
 import type { Command } from 'commander';
 
 /** What options are called in other commands. */

@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { renameDurable } from '../disk/durable.ts';
+import { renameDurable } from '../libraries/disk/durable.ts';
 import { UsageError } from './exit.ts';
 
 export interface OutputFileOptions {

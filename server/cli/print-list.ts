@@ -2,7 +2,7 @@
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { limitOption } from './arguments.ts';
 import { print } from './print.ts';
-import type { OutputFormat } from '../config/client-table.ts';
+import type { OutputFormat } from '../libraries/config/client-table.ts';
 import type { Run } from './declaration.ts';
 
 const pageMax = 1000;

@@ -1,6 +1,6 @@
 /** Prints the results of commands in the requested format. */
 import { textTable } from './text-table.ts';
-import type { OutputFormat } from '../config/client-table.ts';
+import type { OutputFormat } from '../libraries/config/client-table.ts';
 import type { Io } from './io.ts';
 
 export interface Table {

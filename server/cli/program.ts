@@ -1,7 +1,7 @@
 /** Composes the program from the declarations of all features. */
 import { Option } from 'commander';
-import { clientTable } from '../config/client-table.ts';
-import { COMMAND } from '../config/command-name.ts';
+import { clientTable } from '../libraries/config/client-table.ts';
+import { COMMAND } from '../libraries/config/command-name.ts';
 import { CliCommand, refuseSubcommand } from './cli-command.ts';
 import { applicationCommands } from './commands/applications/commands.ts';
 import { auditCommands } from './commands/audit/commands.ts';

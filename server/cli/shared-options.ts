@@ -1,6 +1,6 @@
 /** Options that many commands have. */
 import { Option } from 'commander';
-import type { Setting } from '../config/setting.ts';
+import type { Setting } from '../libraries/config/setting.ts';
 
 export const messageOption = ['-m, --message <text>', 'why the change is made; kept with the revision'] as const;
 export const limitOption = ['--limit <n>', 'at most this many'] as const;

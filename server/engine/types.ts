@@ -10,7 +10,7 @@ import type { ClockValue } from '../clock/hlc.ts';
 import type { LogPosition } from '../../lib/contract/model.ts';
 import type { MemberInfo } from '../state/member-info.ts';
 import type { Actor, Applied, Command, Query, QueryName, ReadAnswer, StateIdentity } from '../state/types.ts';
-import type { Keyring } from '../encryption/keyring.ts';
+import type { Keyring } from '../libraries/encryption/keyring.ts';
 
 /** A command without its level. The engine adds the level of the cluster. */
 export type ProposedCommand = Omit<Command, 'level'>;
@@ -167,7 +167,7 @@ export interface HealthCheck {
   readonly detail: string;
 }
 
-/** Backup of everything that this node stores, as one file (`server/backup`) that is ready to be streamed. */
+/** Backup of everything that this node stores, as one file (`server/libraries/backup`) that is ready to be streamed. */
 export interface Backup {
   readonly clusterName: string;
   /** Groups in the backup, and the position up to which each was applied. */

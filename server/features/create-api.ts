@@ -18,7 +18,7 @@ import { sessionLineage } from '../auth/session-lineage.ts';
 import { SignInLimit } from '../auth/sign-in-limit.ts';
 import { SignInBuffer } from '../auth/sign-in-buffer.ts';
 import type { Engine } from '../engine/types.ts';
-import { ApiMetrics } from '../metrics/api-metrics.ts';
+import { ApiMetrics } from '../libraries/metrics/api-metrics.ts';
 import { createRouting } from '../services/routing/routing.ts';
 import { SYSTEM_SOURCES } from '../services/settings.ts';
 import type { Sources } from '../services/settings.ts';

@@ -4,7 +4,7 @@ import type { OidcSettings } from '../auth/oidc-settings.ts';
 import type { Authenticator } from '../auth/authenticate.ts';
 import type { Principal } from '../auth/principal.ts';
 import type { SignInLimit } from '../auth/sign-in-limit.ts';
-import type { ApiMetrics } from '../metrics/api-metrics.ts';
+import type { ApiMetrics } from '../libraries/metrics/api-metrics.ts';
 import type { ServiceSettings } from '../services/settings.ts';
 import type { Services } from '../services/context.ts';
 import type { PathWaits } from '../services/streams/path-waits.ts';

@@ -15,7 +15,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 
-import { makeDirDurable } from '../disk/durable.ts';
+import { makeDirDurable } from '../libraries/disk/durable.ts';
 import type { LogDevice, LogDeviceFile } from './device.ts';
 
 /** Bytes of zeros in one write. They are few, so that a sync of the log, which has to wait for the write, is not delayed for long. */

@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import type pino from 'pino';
-import type { NodeSettings } from '../config/node-settings.ts';
+import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import type { Engine } from '../engine/types.ts';
 import { createApi } from '../features/create-api.ts';
 import type { ApiSettings } from '../http/runtime.ts';

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import * as z from 'zod/mini';
-import type { NodeSettings } from '../config/node-settings.ts';
-import { ClockFile } from '../disk/clock-file.ts';
-import { lockDataDir } from '../disk/data-dir-lock.ts';
-import { DataDirError } from '../disk/errors.ts';
-import { readIdentity, writeIdentity } from '../disk/identity-file.ts';
+import type { NodeSettings } from '../libraries/config/node-settings.ts';
+import { ClockFile } from '../libraries/disk/clock-file.ts';
+import { lockDataDir } from '../libraries/disk/data-dir-lock.ts';
+import { DataDirError } from '../libraries/disk/errors.ts';
+import { readIdentity, writeIdentity } from '../libraries/disk/identity-file.ts';
 import type { ClockStore } from '../node/clock-reserve.ts';
 import type { IdentityStore, NodeIdentity } from '../replica/loop/identity.ts';
 import type { Completeness } from '../external-log/node-options.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { DataDirError } from '../disk/errors.ts';
+import { DataDirError } from '../libraries/disk/errors.ts';
 import { StateFormatError, StateWriteError } from '../state/errors.ts';
 import { describeFailure } from './describe-failure.ts';
 

@@ -1,4 +1,4 @@
-import { DataDirError } from '../disk/errors.ts';
+import { DataDirError } from '../libraries/disk/errors.ts';
 import { LogVersionError } from '../log/types.ts';
 import { ProgramTooOldError } from '../node/levels.ts';
 import { StateFormatError, UnknownCommandError } from '../state/errors.ts';

@@ -1,8 +1,8 @@
 /** Entry of the embedded node: one node inside a plain `next dev` or `next start`, when CONFMAN_DATA is set. */
 import { join } from 'node:path';
 import { hashSecret } from '../auth/secret.ts';
-import { generatedSecret } from '../config/generated-secret.ts';
-import { loadNodeSettings } from '../config/load-node-settings.ts';
+import { generatedSecret } from '../libraries/config/generated-secret.ts';
+import { loadNodeSettings } from '../libraries/config/load-node-settings.ts';
 import { nodeApi } from './api.ts';
 import { createEngineClient } from './create-engine-client.ts';
 import { offeredKey, showFirstKey } from './first-key.ts';
@@ -10,7 +10,7 @@ import { publishHandle } from './handle.ts';
 import { nodeLogger } from './logger.ts';
 import { programVersion } from './run-node.ts';
 import { NodeThreads } from './threads.ts';
-import { Keyring } from '../encryption/keyring.ts';
+import { Keyring } from '../libraries/encryption/keyring.ts';
 import { createRelayHandler } from '../http/create-app.ts';
 
 /** Starts a one-node cluster on CONFMAN_DATA and puts its handle on `globalThis`. Next serves its API through the route handler. */

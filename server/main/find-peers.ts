@@ -6,7 +6,7 @@ import { systemAuthorities } from '../../lib/client/node/certificate-authorities
 import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import { linkedSignal } from '../../lib/kernel/on-abort.ts';
 import { answerProof, isProof, joinKey, questionProof } from '../auth/join-proof.ts';
-import type { NodeSettings } from '../config/node-settings.ts';
+import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import type { FindPeers } from '../replica/cluster/joining.ts';
 
 const ASK_MS = 5000;

@@ -5,7 +5,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { hashSecret } from '../auth/secret.ts';
-import { generatedSecret } from '../config/generated-secret.ts';
+import { generatedSecret } from '../libraries/config/generated-secret.ts';
 import { FIRST_KEY_ID } from '../../lib/contract/names.ts';
 import { type Engine, ReplicaUnavailableError } from '../engine/types.ts';
 import type { ApiKeyRow } from '../state/types.ts';

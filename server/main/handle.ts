@@ -1,6 +1,6 @@
 import type { InjectOptions, LightMyRequestResponse } from 'fastify';
-import { COMMAND } from '../config/command-name.ts';
-import type { NodeSettings } from '../config/node-settings.ts';
+import { COMMAND } from '../libraries/config/command-name.ts';
+import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import type { Engine } from '../engine/types.ts';
 
 /**

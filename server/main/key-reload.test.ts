@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { Keyring, idOfKey } from '../encryption/keyring.ts';
+import { Keyring, idOfKey } from '../libraries/encryption/keyring.ts';
 import { UNENCRYPTED } from '../state/encryption/types.ts';
 import { keyReloader } from './key-reload.ts';
 

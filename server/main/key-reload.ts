@@ -1,7 +1,7 @@
 /** Reloads the encryption keys of a node when their file changes, and logs the keys that it lacks. */
-import type { NodeSettings } from '../config/node-settings.ts';
-import { readKeyFile } from '../encryption/key-file.ts';
-import { type Keyring, idOfKey, missingKeyIds } from '../encryption/keyring.ts';
+import type { NodeSettings } from '../libraries/config/node-settings.ts';
+import { readKeyFile } from '../libraries/encryption/key-file.ts';
+import { type Keyring, idOfKey, missingKeyIds } from '../libraries/encryption/keyring.ts';
 import type { Logger } from '../node/runtime.ts';
 import type { EncryptionState } from '../state/types.ts';
 

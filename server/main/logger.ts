@@ -1,5 +1,5 @@
 import pino from 'pino';
-import type { NodeSettings } from '../config/node-settings.ts';
+import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { LOG_REDACTION } from '../http/logging.ts';
 
 /** Creates the logger of a node, which writes JSON lines to standard error. */

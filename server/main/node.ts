@@ -1,8 +1,8 @@
 /** Entry of `node dist/node.mjs`. It runs one node, with settings from flags, variables and a file, until it is told to stop. */
-import { checkCertificates } from '../config/certificate-files.ts';
-import { loadNodeSettings } from '../config/load-node-settings.ts';
-import type { NodeSettings } from '../config/node-settings.ts';
-import { SettingsError } from '../config/sources.ts';
+import { checkCertificates } from '../libraries/config/certificate-files.ts';
+import { loadNodeSettings } from '../libraries/config/load-node-settings.ts';
+import type { NodeSettings } from '../libraries/config/node-settings.ts';
+import { SettingsError } from '../libraries/config/sources.ts';
 import { ignoreDebugSignal } from './debug-signal.ts';
 import { serveNode } from './serve-node.ts';
 

@@ -1,4 +1,4 @@
-import type { NodeSettings } from '../config/node-settings.ts';
+import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import type { ExternalLog } from '../external-log/types.ts';
 
 /** Settings that tell where the log is. */

@@ -1,7 +1,7 @@
 /** Certificates between nodes, as their files have them. */
 import { readFileSync } from 'node:fs';
-import type { NodeSettings } from '../config/node-settings.ts';
-import { SettingsError } from '../config/sources.ts';
+import type { NodeSettings } from '../libraries/config/node-settings.ts';
+import { SettingsError } from '../libraries/config/sources.ts';
 import { parseHostPort } from '../peers/address.ts';
 import { certificateFault } from '../peers/own-certificate.ts';
 import type { PeerTls, PeerTransport } from '../peers/types.ts';

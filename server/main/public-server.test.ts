@@ -9,7 +9,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { freePorts } from '../../e2e/cluster/ports.ts';
 import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import { undiciFetch } from '../../lib/client/node/undici-fetch.ts';
-import type { NodeSettings } from '../config/node-settings.ts';
+import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { ENTRY, apiFixture, ask } from '../features/testing/api-fixture.ts';
 import { TestAuthority } from '../peers/testing/certificates.ts';
 import { PublicServer, type PublicServerOptions } from './public-server.ts';

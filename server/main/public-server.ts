@@ -2,7 +2,7 @@
 import { createServer as createHttp, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createHttps, type Server as HttpsServer } from 'node:https';
 import type { FastifyInstance } from 'fastify';
-import type { NodeSettings } from '../config/node-settings.ts';
+import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { answerClientError } from '../http/client-error.ts';
 import { HTTP_SERVER_OPTIONS } from '../http/limits.ts';
 import { type PublicTls, readPublicTls, replacementFault } from './public-tls.ts';

@@ -2,8 +2,8 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
-import type { NodeSettings } from '../config/node-settings.ts';
-import { SettingsError } from '../config/sources.ts';
+import type { NodeSettings } from '../libraries/config/node-settings.ts';
+import { SettingsError } from '../libraries/config/sources.ts';
 
 export interface PublicTls {
   readonly cert: Buffer;

@@ -1,10 +1,10 @@
 /** Entry of the reader thread, which does long reads for the other threads. */
 import { existsSync } from 'node:fs';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
-import { freeBytes } from '../disk/durable.ts';
+import { freeBytes } from '../libraries/disk/durable.ts';
 import { ScanServer } from '../node/threads/scan.ts';
 import { SqliteStateReader } from '../state/sqlite-state-reader.ts';
-import { Keyring } from '../encryption/keyring.ts';
+import { Keyring } from '../libraries/encryption/keyring.ts';
 import type { ReaderThreadData } from './thread-messages.ts';
 
 const { keys, dir, reserveBytes } = workerData as ReaderThreadData;

@@ -3,15 +3,15 @@ import { existsSync, readFileSync, watchFile, unwatchFile } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { hashSecret } from '../auth/secret.ts';
-import { generatedSecret } from '../config/generated-secret.ts';
-import { secretBomAdvice } from '../config/secret-bom.ts';
-import type { NodeSettings } from '../config/node-settings.ts';
+import { generatedSecret } from '../libraries/config/generated-secret.ts';
+import { secretBomAdvice } from '../libraries/config/secret-bom.ts';
+import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { LogLimiter } from '../peers/log-limiter.ts';
 import { offeredKey, showFirstKey } from './first-key.ts';
 import { nodeLogger } from './logger.ts';
 import { connectionsWithin, openFilesMax } from './open-files.ts';
 import { NodeThreads } from './threads.ts';
-import type { Keyring } from '../encryption/keyring.ts';
+import type { Keyring } from '../libraries/encryption/keyring.ts';
 
 /** Time that a stopping node allows for handing over leadership and for ending requests. */
 const HAND_OVER_MS = 2_000;

@@ -1,8 +1,8 @@
-import type { NodeSettings } from '../config/node-settings.ts';
+import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { describeFailure } from './describe-failure.ts';
 import { type RunningNode, runNode } from './run-node.ts';
 import { tuneV8 } from './v8-tuning.ts';
-import { Keyring } from '../encryption/keyring.ts';
+import { Keyring } from '../libraries/encryption/keyring.ts';
 
 /** Time after which a stop is ended by force. This is safe, because acknowledged data is always durable. */
 const STOP_MS_MAX = 20_000;

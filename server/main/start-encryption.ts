@@ -1,7 +1,7 @@
 /** Starts the scrubber and the reloading of keys on the consensus thread. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { Keyring } from '../encryption/keyring.ts';
+import { Keyring } from '../libraries/encryption/keyring.ts';
 import { Scrubber, type ScrubberOptions } from '../node/snapshots/scrubber.ts';
 import type { EncryptionReporter } from '../node/node-encryption.ts';
 import type { EngineHost } from '../node/threads/engine-host.ts';

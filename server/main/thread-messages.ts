@@ -1,5 +1,5 @@
 import type { MessagePort } from 'node:worker_threads';
-import type { NodeSettings } from '../config/node-settings.ts';
+import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import type { EngineClientInit } from '../node/threads/protocol.ts';
 
 /** Data with which the consensus thread is started. */

@@ -2,13 +2,13 @@
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
-import type { NodeSettings } from '../config/node-settings.ts';
+import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import type { EngineClientInit } from '../node/threads/protocol.ts';
 // Threads inherit the driver that is loaded when they start. Without one, each would choose its own.
-import '../sqlite/driver.ts';
+import '../libraries/sqlite/driver.ts';
 import type { ConsensusThreadData, ReaderThreadData, FromConsensus, ToConsensus } from './thread-messages.ts';
-import type { Keyring } from '../encryption/keyring.ts';
-import { readKeyFile } from '../encryption/key-file.ts';
+import type { Keyring } from '../libraries/encryption/keyring.ts';
+import { readKeyFile } from '../libraries/encryption/key-file.ts';
 
 export interface ThreadsOptions {
   readonly settings: NodeSettings;

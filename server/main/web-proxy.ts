@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { backoffMs } from '../../lib/kernel/backoff.ts';
-import type { NodeSettings } from '../config/node-settings.ts';
+import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { REMOTE_HEADER } from './handle.ts';
 import type { ClientPorts } from './threads.ts';
 import type { FromWeb, WebThreadData } from './thread-messages.ts';

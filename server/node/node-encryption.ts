@@ -1,7 +1,7 @@
 /** What a node reports about its encryption keys and its scrub. */
 import type { Reason } from '../../lib/contract/cluster.ts';
 import type { NodeEncryption } from '../../lib/contract/schemas/encryption.ts';
-import { missingKeyIds } from '../encryption/keyring.ts';
+import { missingKeyIds } from '../libraries/encryption/keyring.ts';
 import type { EncryptionState } from '../state/types.ts';
 
 /** Returns undefined while the node has no key and has never had to scrub. */

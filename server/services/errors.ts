@@ -2,7 +2,7 @@
 import type { Problem, ProblemDetailError } from '../../lib/contract/schemas/problem.ts';
 import type { ProblemCode } from '../../lib/contract/problems.ts';
 import type { ConsistencyMode, LogPosition } from '../../lib/contract/model.ts';
-import { EncryptionError } from '../encryption/envelope.ts';
+import { EncryptionError } from '../libraries/encryption/envelope.ts';
 import { ScanBusyError } from '../engine/types.ts';
 
 /** Fields that a code adds to the problem body. */

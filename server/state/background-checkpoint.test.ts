@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Database } from '../sqlite/driver.ts';
+import { Database } from '../libraries/sqlite/driver.ts';
 import { backgroundCheckpoint } from './background-checkpoint.ts';
 import { StateWriteError } from './errors.ts';
 import { SqliteStateMachine } from './sqlite-state-machine.ts';

@@ -4,7 +4,7 @@
  */
 import type Sqlite from 'better-sqlite3';
 import { drizzle, type BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
-import { Database } from '../sqlite/driver.ts';
+import { Database } from '../libraries/sqlite/driver.ts';
 import { StateFormatError, withNamedErrors } from './errors.ts';
 
 /** One connection: drizzle for queries, and the driver below it for everything else. */

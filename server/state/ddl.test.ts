@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { getTableConfig } from 'drizzle-orm/sqlite-core';
 import { describe, expect, test } from 'vitest';
-import { Database } from '../sqlite/driver.ts';
+import { Database } from '../libraries/sqlite/driver.ts';
 import { connectMemory } from './database.ts';
 import { DDL, FORMAT, checkFormat, createTables, isBlank, migrate } from './ddl.ts';
 import { StateFormatError } from './errors.ts';

@@ -1,7 +1,7 @@
 import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { Database } from '../sqlite/driver.ts';
+import { Database } from '../libraries/sqlite/driver.ts';
 import { encodeCommand } from './codec.ts';
 import { MalformedCommandError, StateFormatError, StateWriteError, UnknownCommandError } from './errors.ts';
 import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';

@@ -27,7 +27,7 @@ import { SqliteStateReader } from './sqlite-state-reader.ts';
 import type { MemberInfo } from './member-info.ts';
 import type { Registry } from '../shards/registry.ts';
 import type { Applied, ApplyInput, EncryptionState, Stamp, StateIdentity, StateMachine, StateReader, TermRow } from './types.ts';
-import type { Keyring } from '../encryption/keyring.ts';
+import type { Keyring } from '../libraries/encryption/keyring.ts';
 
 /** Most terms that are remembered. Tokens of older terms are accepted without proof. */
 export const TERMS_KEPT = 10_000;

@@ -16,7 +16,7 @@ import { type ReadPoint, prepareReadPoint } from './read/read-point.ts';
 import { OwnedRanges, movedAnswer } from './read/owned-ranges.ts';
 import { TermTable } from './read/terms.ts';
 import type { Query, QueryName, ReadAnswer, StateIdentity, StateReader } from './types.ts';
-import { Keyring } from '../encryption/keyring.ts';
+import { Keyring } from '../libraries/encryption/keyring.ts';
 
 export class SqliteStateReader implements StateReader {
   readonly #connection: Connection;

@@ -1,6 +1,6 @@
 /** A value in commands and in tables, where it is either plaintext (`value`) or encrypted (`envelope`). */
 import { type Column, type SQL, sql } from 'drizzle-orm';
-import { ENVELOPE_OVERHEAD, type Stored } from '../encryption/envelope.ts';
+import { ENVELOPE_OVERHEAD, type Stored } from '../libraries/encryption/envelope.ts';
 
 type ValueColumns = Readonly<Record<'value' | 'envelope', Column>>;
 

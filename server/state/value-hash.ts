@@ -2,7 +2,7 @@
 import { crc32c } from '@node-rs/crc32';
 import type { EntryType, LogPosition } from '../../lib/contract/model.ts';
 import { StateCorruptionError } from './errors.ts';
-import type { Stored } from '../encryption/envelope.ts';
+import type { Stored } from '../libraries/encryption/envelope.ts';
 
 /** Data that a revision's hash covers. It is more than the value, so that a value under another key or version is noticed too. */
 export interface HashedRevision {

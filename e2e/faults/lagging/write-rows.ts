@@ -1,7 +1,7 @@
 /** For each route that writes, its preparation at the leader and the request that has to succeed. */
 import { randomBytes } from 'node:crypto';
 import { joinKey, recoveryProof } from '../../../server/auth/join-proof.ts';
-import { idOfKey } from '../../../server/encryption/keyring.ts';
+import { idOfKey } from '../../../server/libraries/encryption/keyring.ts';
 import { freePorts } from '../../cluster/ports.ts';
 import { OLD_KEY } from '../../encryption/fixture.ts';
 import { PASSWORD, type RouteCall, type Row, type Scene } from './scene.ts';

@@ -4,7 +4,7 @@ import { appendFileSync, readFileSync, rmSync, statfsSync, writeFileSync } from 
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
-import { Database } from '../../../server/sqlite/driver.ts';
+import { Database } from '../../../server/libraries/sqlite/driver.ts';
 import type { Nodes } from '../../cluster/advice.ts';
 import type { RealCluster } from '../../cluster/cluster.ts';
 import { damageState } from '../../cluster/damage.ts';

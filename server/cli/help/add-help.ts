@@ -1,5 +1,5 @@
 /** Adds grouped help, examples and the check of global options to the program. */
-import { COMMAND } from '../../config/command-name.ts';
+import { COMMAND } from '../../libraries/config/command-name.ts';
 import { checkGlobalOptions, unusedOptions } from './global-options.ts';
 import { SECTIONS } from './sections.ts';
 import type { Command } from 'commander';

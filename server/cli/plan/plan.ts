@@ -6,7 +6,7 @@ import { planEntry } from '../../../lib/changes/plan-import.ts';
 import { valueFault } from '../../../lib/values/value-fault.ts';
 import { unreadableFile, unreadableOver } from '../../../lib/values/unreadable-file.ts';
 import { CONFLICT, conflictLine } from '../../../lib/values/whole-file.ts';
-import { COMMAND } from '../../config/command-name.ts';
+import { COMMAND } from '../../libraries/config/command-name.ts';
 import { flagOption, listOption } from '../arguments.ts';
 import { CommandError } from '../exit.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
-import { BackupReader } from '../../backup/format.ts';
+import { BackupReader } from '../../libraries/backup/format.ts';
 import type { ApiKey, AuditEvent, Entry, Revision } from '../../../lib/contract/model.ts';
 
 export interface CliTarget {

@@ -1,6 +1,6 @@
 /** Makes a backup of a state in memory, in the same form as one from files. */
 import { createHash } from 'node:crypto';
-import { type BackupHeader, backupBytes, encodeHead, encodeTail } from '../../backup/format.ts';
+import { type BackupHeader, backupBytes, encodeHead, encodeTail } from '../../libraries/backup/format.ts';
 import type { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import type { Backup } from '../types.ts';
 

@@ -29,7 +29,7 @@ import type {
 import type { ProposalFate, TestCluster } from './test-cluster.ts';
 import { Gate } from './gate.ts';
 import { backupOf } from './test-backup.ts';
-import { Keyring } from '../../encryption/keyring.ts';
+import { Keyring } from '../../libraries/encryption/keyring.ts';
 
 const GROUP = 'default';
 

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkServerIdentity, type ConnectionOptions, type SecureVersion } from 'node:tls';
-import type { PostgresTarget } from '../../config/postgres-url.ts';
+import type { PostgresTarget } from '../../libraries/config/postgres-url.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 

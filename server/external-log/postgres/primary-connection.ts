@@ -5,7 +5,7 @@
  * session, and further statements fail at once. Probes decide when to replace it: if another server is the primary, or nothing waits there.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { parsePostgresUrl } from '../../config/postgres-url.ts';
+import { parsePostgresUrl } from '../../libraries/config/postgres-url.ts';
 import { StandbyMissingError, StoreUnreachableError } from '../types.ts';
 import { type PrimaryReport, ServerProbe } from './server-probe.ts';
 import type { Answer, Session, SessionOptions } from './session.ts';

@@ -8,7 +8,7 @@ import { freePorts } from '../../../e2e/cluster/ports.ts';
 import { until } from '../../../e2e/cluster/until.ts';
 import { POSTGRES } from '../../../scripts/stores.mjs';
 import { programsOf } from '../../../scripts/tools.mjs';
-import { parseLogUrls } from '../../config/log-urls.ts';
+import { parseLogUrls } from '../../libraries/config/log-urls.ts';
 import { TestAuthority } from '../../peers/testing/certificates.ts';
 import { STORE_PASSWORD } from '../testing/credentials.ts';
 import { hasPostgres, PostgresServer } from '../testing/postgres-server.ts';

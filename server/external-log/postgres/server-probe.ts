@@ -1,5 +1,5 @@
 /** Finds out whether a server is the primary, and what our statements wait for there. Probes only read, so they never wait for a standby. */
-import type { PostgresTarget } from '../../config/postgres-url.ts';
+import type { PostgresTarget } from '../../libraries/config/postgres-url.ts';
 import * as SQL from './schema.ts';
 import { codeOf, messageOf, Session, type SessionOptions } from './session.ts';
 

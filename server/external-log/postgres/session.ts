@@ -3,7 +3,7 @@ import { Socket } from 'node:net';
 import { userInfo } from 'node:os';
 import type { ConnectionOptions } from 'node:tls';
 import { Client, type ClientConfig } from 'pg';
-import type { PostgresTarget } from '../../config/postgres-url.ts';
+import type { PostgresTarget } from '../../libraries/config/postgres-url.ts';
 import { defaultPassword, type Environment, tlsAttempts, tlsOptions } from './credentials.ts';
 
 export interface SessionOptions {

@@ -2,7 +2,7 @@
 import type { Readiness } from '../../../lib/contract/schemas/cluster.ts';
 import type { GroupView } from '../../engine/types.ts';
 import type { Services } from '../../services/context.ts';
-import { missingKeyIds } from '../../encryption/keyring.ts';
+import { missingKeyIds } from '../../libraries/encryption/keyring.ts';
 import { stalenessFault } from '../../services/routing/staleness.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 

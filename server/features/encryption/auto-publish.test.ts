@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { EncryptionError } from '../../encryption/envelope.ts';
-import { Keyring } from '../../encryption/keyring.ts';
+import { EncryptionError } from '../../libraries/encryption/envelope.ts';
+import { Keyring } from '../../libraries/encryption/keyring.ts';
 import { put, reviewFixture } from '../change-requests/testing/review-fixture.ts';
 
 const reviewed = reviewFixture({ runsJobs: true });

@@ -1,5 +1,5 @@
 /** Encrypts a validated command on a namespace. `writeCommand` calls this for every such command, so no route has to. */
-import { EncryptionError, formatRequestHash, parseRequestHash, requestHashName } from '../../encryption/envelope.ts';
+import { EncryptionError, formatRequestHash, parseRequestHash, requestHashName } from '../../libraries/encryption/envelope.ts';
 import type { Applied, CommandBody, PublishBody } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Call } from '../../services/call.ts';

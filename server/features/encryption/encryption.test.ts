@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { idOfKey } from '../../encryption/keyring.ts';
+import { idOfKey } from '../../libraries/encryption/keyring.ts';
 import { ANN, write } from '../../state/testing/harness.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from './testing/encryption-fixture.ts';
 import { put } from '../change-requests/testing/review-fixture.ts';

@@ -12,7 +12,7 @@ import { drivePurge } from './purge-job.ts';
 import { hasScrubbed, isReachable } from './status.ts';
 import { WebhookRewriter } from '../webhooks/reencrypt.ts';
 import { fullNodes } from '../../../lib/contract/cluster-health.ts';
-import { missingKeyIds } from '../../encryption/keyring.ts';
+import { missingKeyIds } from '../../libraries/encryption/keyring.ts';
 
 /** Longest time that a round rewrites one group, so that a purge does not wait for a rotation. */
 const ROUND_MS = 1_000;

@@ -5,7 +5,7 @@ import type { GroupClient } from '../../jobs/group-client.ts';
 import type { PurgeDryRun, Purged } from '../../../lib/contract/schemas/encryption.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { must } from '../../../lib/kernel/assert.ts';
-import { EncryptionError } from '../../encryption/envelope.ts';
+import { EncryptionError } from '../../libraries/encryption/envelope.ts';
 import type { AnswerOf, PurgeTarget, RequestHead } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';

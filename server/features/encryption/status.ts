@@ -4,7 +4,7 @@ import type { GroupClient } from '../../jobs/group-client.ts';
 import { keysOnlyInMemory } from '../../../lib/contract/encryption-warnings.ts';
 import type { EncryptionStatus } from '../../../lib/contract/schemas/encryption.ts';
 import { mayAdminister } from '../../auth/principal.ts';
-import { EncryptionError } from '../../encryption/envelope.ts';
+import { EncryptionError } from '../../libraries/encryption/envelope.ts';
 import type { AnswerOf, EncryptionState } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';

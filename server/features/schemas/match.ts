@@ -3,7 +3,7 @@ import type { EntryType } from '../../../lib/contract/model.ts';
 import { type InForce, type SchemaRule } from '../../../lib/contract/policy.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import type { SchemaError } from '../../../lib/contract/schemas/policies.ts';
-import { textOf, toSchemaErrors } from '../../schema-match/schema-errors.ts';
+import { textOf, toSchemaErrors } from '../../libraries/schema-match/schema-errors.ts';
 import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
 import { isRestricted } from '../../../lib/contract/restricted.ts';
 import { mayIn } from '../../auth/principal.ts';

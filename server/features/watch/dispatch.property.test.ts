@@ -9,7 +9,7 @@ import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
 import { formatVersion, parseToken } from '../../../lib/contract/token.ts';
 import { SYSTEM_SOURCES } from '../../services/settings.ts';
 import type { Filter } from '../../services/streams/audiences.ts';
-import { Random } from '../../sim/random.ts';
+import { Random } from '../../../testing/sim/random.ts';
 import type { WatchChange } from '../../state/watch-types.ts';
 import { ShardJob } from '../shards/testing/manual-mover.ts';
 import { ask } from '../testing/api-fixture.ts';

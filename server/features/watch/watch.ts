@@ -3,7 +3,7 @@ import { DEFAULT_GROUP, TokenError, parseToken } from '../../../lib/contract/tok
 import type { Token } from '../../../lib/contract/token.ts';
 import { formatSources } from '../../../lib/contract/inheritance.ts';
 import { mayIn } from '../../auth/principal.ts';
-import { keyMissing, missingKeyIds } from '../../encryption/keyring.ts';
+import { keyMissing, missingKeyIds } from '../../libraries/encryption/keyring.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { bookmarkEvent } from '../../services/streams/change-events.ts';

@@ -1,6 +1,6 @@
 /** An encrypted cluster stores no URL and no signing secret of a webhook in plaintext. */
 import { expect, onTestFinished, test } from 'vitest';
-import { idOfKey } from '../../encryption/keyring.ts';
+import { idOfKey } from '../../libraries/encryption/keyring.ts';
 import { encryptWebhook } from './encryption.ts';
 import type { CommandBody } from '../../state/types.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from '../encryption/testing/encryption-fixture.ts';

@@ -1,6 +1,6 @@
 /** The document of a webhook has its URL and signing secrets, so it is encrypted as a whole. It is stored as text, like a request hash. */
-import { EncryptionError, formatRequestHash, parseRequestHash, type ValueName } from '../../encryption/envelope.ts';
-import type { Keyring } from '../../encryption/keyring.ts';
+import { EncryptionError, formatRequestHash, parseRequestHash, type ValueName } from '../../libraries/encryption/envelope.ts';
+import type { Keyring } from '../../libraries/encryption/keyring.ts';
 
 /** No namespace has an empty name, and no scope of an idempotency record has a colon. */
 const nameOf = (webhook: string): ValueName => ({ namespace: '', key: `webhook:${webhook}` });

@@ -1,6 +1,6 @@
 /** Reads and writes the documents of webhooks, which an encrypted cluster encrypts. */
 import { WEBHOOKS_LEVEL } from '../../../lib/contract/command-levels.ts';
-import { EncryptionError } from '../../encryption/envelope.ts';
+import { EncryptionError } from '../../libraries/encryption/envelope.ts';
 import { decryptWebhook, encryptWebhook } from './encryption.ts';
 import type { Engine } from '../../engine/types.ts';
 import type { DocumentRow } from '../../state/types.ts';

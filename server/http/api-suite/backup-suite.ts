@@ -1,7 +1,7 @@
 /** Backups: one complete file, with everything that was acknowledged before it was asked for. */
 import { describe, expect, test } from 'vitest';
 import { entryPath } from '../../../lib/contract/api-paths.ts';
-import { type BackupHeader, BackupReader } from '../../backup/format.ts';
+import { type BackupHeader, BackupReader } from '../../libraries/backup/format.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import { expectProblem, fresh } from '../testing/suite-api.ts';
 import type { SuiteApi, SuiteTarget } from '../testing/suite-api.ts';

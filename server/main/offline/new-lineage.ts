@@ -1,7 +1,7 @@
 /** Draws ids and terms for a cluster that continues from an old state. None of them has been used before. */
 import { randomBytes, randomInt } from 'node:crypto';
 import { join } from 'node:path';
-import { writeIdentity } from '../../disk/identity-file.ts';
+import { writeIdentity } from '../../libraries/disk/identity-file.ts';
 import { FileLogStore } from '../../log/file-log-store.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { TERM_RAISE } from '../../replica/loop/genesis.ts';

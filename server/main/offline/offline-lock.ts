@@ -1,6 +1,6 @@
 import { lchownSync, lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { type DataDirLock, lockDataDir } from '../../disk/data-dir-lock.ts';
+import { type DataDirLock, lockDataDir } from '../../libraries/disk/data-dir-lock.ts';
 
 /**
  * Locks a data directory for a command that works on it. With the release, every file in it gets the owner of the directory: if root runs

@@ -6,7 +6,7 @@ import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
-import { readIdentity } from '../../disk/identity-file.ts';
+import { readIdentity } from '../../libraries/disk/identity-file.ts';
 import { FileLogStore } from '../../log/file-log-store.ts';
 import { type GroupLog, LogCorruptionError } from '../../log/types.ts';
 import { changeConf } from '../../raft/confchange.ts';

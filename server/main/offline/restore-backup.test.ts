@@ -3,9 +3,9 @@ import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync,
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { type BackupHeader, encodeHead, encodeTail } from '../../backup/format.ts';
-import { loadNodeSettings } from '../../config/load-node-settings.ts';
-import { idOfKey } from '../../encryption/keyring.ts';
+import { type BackupHeader, encodeHead, encodeTail } from '../../libraries/backup/format.ts';
+import { loadNodeSettings } from '../../libraries/config/load-node-settings.ts';
+import { idOfKey } from '../../libraries/encryption/keyring.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from '../../features/encryption/testing/encryption-fixture.ts';
 import { entry } from '../../features/shards/testing/shards-fixture.ts';
 import { Backups } from '../../node/snapshots/backups.ts';

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeDirectory } from '../../../lib/client/node/make-directory.ts';
-import { fsyncDir, writeFileDurable } from '../../disk/durable.ts';
+import { fsyncDir, writeFileDurable } from '../../libraries/disk/durable.ts';
 
 const STAGING = 'staging';
 /** Name that `staging/` gets when everything is in place, so that a crash during its removal does not look like unfinished work. */

@@ -7,7 +7,7 @@
  */
 import { rmSync } from 'node:fs';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
-import type { BackupGroup, BackupHeader } from '../../backup/format.ts';
+import type { BackupGroup, BackupHeader } from '../../libraries/backup/format.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
 import { SnapshotSpaceError } from './snapshot-thread-client.ts';
 import type { BackupBarrier } from './backup-barrier.ts';

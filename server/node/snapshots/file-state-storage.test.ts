@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { expect, onTestFinished, test } from 'vitest';
 import { must } from '../../../lib/kernel/assert.ts';
-import { Database } from '../../sqlite/driver.ts';
+import { Database } from '../../libraries/sqlite/driver.ts';
 import { copyTo, verifySnapshot } from '../../state/snapshot.ts';
 import { GENESIS, inTempDir, member, put, TestLog, write } from '../../state/testing/harness.ts';
 import { FileStateStorage } from './file-state-storage.ts';

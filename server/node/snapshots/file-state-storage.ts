@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:
 import { open, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LogPosition } from '../../../lib/contract/model.ts';
-import { freeBytes, fsyncDir, writeFileDurable } from '../../disk/durable.ts';
+import { freeBytes, fsyncDir, writeFileDurable } from '../../libraries/disk/durable.ts';
 import { removeDatabase, SIDE_SUFFIXES } from '../../state/database-files.ts';
 import { StateCorruptionError, StateFormatError } from '../../state/errors.ts';
 import { confOfMembers } from '../../state/member-info.ts';

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LogPosition } from '../../../lib/contract/model.ts';
-import { writeFileDurable } from '../../disk/durable.ts';
+import { writeFileDurable } from '../../libraries/disk/durable.ts';
 import { StateCorruptionError, StateFormatError } from '../../state/errors.ts';
 
 export interface StatePointer {

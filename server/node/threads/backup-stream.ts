@@ -1,7 +1,7 @@
 /** Streams a backup from the copies that the consensus thread has made (`backups.ts`). */
 import { randomUUID } from 'node:crypto';
 import { type FileHandle, open, rm } from 'node:fs/promises';
-import { backupBytes, encodeHead, encodeTail } from '../../backup/format.ts';
+import { backupBytes, encodeHead, encodeTail } from '../../libraries/backup/format.ts';
 import type { Backup, BackupOutcome } from '../../engine/types.ts';
 import type { BackupBegun } from '../snapshots/backups.ts';
 

@@ -4,7 +4,7 @@ import { SharedStatus } from './shared-status.ts';
 import { EngineClient } from './engine-client.ts';
 import type { GroupOpened, HostMessage } from './protocol.ts';
 import type { ScanClient } from './scan.ts';
-import { Keyring } from '../../encryption/keyring.ts';
+import { Keyring } from '../../libraries/encryption/keyring.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
 
 const OPENED: GroupOpened = { group: 'default', slot: 0, path: null, generation: 0, identity: null };

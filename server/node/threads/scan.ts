@@ -5,7 +5,7 @@ import { GROUPS_MAX } from '../../shards/changes.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
 import type { Query, QueryName, ReadAnswer, StateReader } from '../../state/types.ts';
 import { PortBatch } from './port-batch.ts';
-import { EncryptionError } from '../../encryption/envelope.ts';
+import { EncryptionError } from '../../libraries/encryption/envelope.ts';
 
 interface ScanQuestion {
   readonly id: number;

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
-import { nodeTable } from '../../config/node-table.ts';
+import { nodeTable } from '../../libraries/config/node-table.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import { ALL_ENTRIES, EXPIRE_NOTHING, GENESIS, START_MS, TestLog, del, put, write } from '../../state/testing/harness.ts';
 import type { CommandBody, Operation, Query, QueryName, ReadAnswer } from '../../state/types.ts';

@@ -8,7 +8,7 @@
 import { getHeapStatistics } from 'node:v8';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import type { Engine, GroupView } from '../../engine/types.ts';
-import type { ReadCacheUsage } from '../../metrics/api-metrics.ts';
+import type { ReadCacheUsage } from '../../libraries/metrics/api-metrics.ts';
 import type { AnswerOf, EntryRow, Query, QueryName, ReadAnswer } from '../../state/types.ts';
 import type { Rendered, SharedFindings } from '../call.ts';
 import { entryJson, listJson, parseEntry, parseList } from './cached-rows.ts';

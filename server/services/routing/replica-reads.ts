@@ -11,7 +11,7 @@ import { selectMode } from '../../consistency/mode.ts';
 import { checkWait } from '../../consistency/request.ts';
 import { afterEvent } from '../../consistency/waiter.ts';
 import type { Engine, GroupView } from '../../engine/types.ts';
-import type { ReadCacheUsage } from '../../metrics/api-metrics.ts';
+import type { ReadCacheUsage } from '../../libraries/metrics/api-metrics.ts';
 import type { AnswerOf, Query, QueryName } from '../../state/types.ts';
 import type { Call, ReadResult } from '../call.ts';
 import { ClientGone, GroupMoved, type ServiceError } from '../errors.ts';

@@ -3,7 +3,7 @@ import type { EntryType } from '../../../lib/contract/model.ts';
 import type { ValueFault } from '../../../lib/values/fault.ts';
 import type { SchemaLint } from '../../../lib/values/schema/compile.ts';
 import { valueFault } from '../../../lib/values/value-fault.ts';
-import type { MatchJob, MatchResult } from '../../schema-match/match-job.ts';
+import type { MatchJob, MatchResult } from '../../libraries/schema-match/match-job.ts';
 
 export type Job =
   | { readonly kind: 'type'; readonly type: EntryType; readonly value: string }
@@ -23,6 +23,6 @@ export async function runJob(job: Job): Promise<JobResults[Job['kind']]> {
     case 'lint':
       return (await import('../../../lib/values/schema/compile.ts')).lintSchema(job.schema);
     case 'match':
-      return (await import('../../schema-match/match-job.ts')).matchValues(job);
+      return (await import('../../libraries/schema-match/match-job.ts')).matchValues(job);
   }
 }

@@ -4,7 +4,7 @@ import { valueFault } from '../../../lib/values/value-fault.ts';
 import type { ValueFault } from '../../../lib/values/fault.ts';
 import type { SchemaLint } from '../../../lib/values/schema/compile.ts';
 import { ServiceError } from '../errors.ts';
-import type { MatchJob, MatchResult } from '../../schema-match/match-job.ts';
+import type { MatchJob, MatchResult } from '../../libraries/schema-match/match-job.ts';
 import { JobPool, type ValueThread } from './job-pool.ts';
 
 export type { ValueThread };

@@ -5,7 +5,7 @@ import { COMMANDS } from '../commands/table.ts';
 import type { Command, CommandBody, CommandResult } from '../types.ts';
 import type { ApplyContext } from './context.ts';
 import { rollBackIfInvalid } from '../rollouts/apply.ts';
-import { parseRequestHash } from '../../encryption/envelope.ts';
+import { parseRequestHash } from '../../libraries/encryption/envelope.ts';
 
 export interface Outcome {
   readonly result: CommandResult;

@@ -13,7 +13,7 @@ import { AUDIT_ORDINALS } from '../schema.ts';
 import type { Actor, EncryptionState, Stamp } from '../types.ts';
 import type { Progress } from './progress.ts';
 import type { Statements } from './statements.ts';
-import type { Stored } from '../../encryption/envelope.ts';
+import type { Stored } from '../../libraries/encryption/envelope.ts';
 import { valueCells } from '../stored-value.ts';
 import { cellOf } from '../tables/namespace-rows.ts';
 

@@ -5,7 +5,7 @@ import { revisionHash } from '../value-hash.ts';
 import type { Change, CommandResult, EntryState, Precondition } from '../types.ts';
 import type { ApplyContext } from './context.ts';
 import { settleEntry } from './sweep-deletions.ts';
-import type { Stored } from '../../encryption/envelope.ts';
+import type { Stored } from '../../libraries/encryption/envelope.ts';
 
 /** Newest state of a key, deleted or not. */
 export interface Head {

@@ -3,7 +3,7 @@ import type Sqlite from 'better-sqlite3';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { must } from '../../../lib/kernel/assert.ts';
 import type { ShardRange } from '../../shards/types.ts';
-import { Database } from '../../sqlite/driver.ts';
+import { Database } from '../../libraries/sqlite/driver.ts';
 import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { SqliteStateMachine } from '../sqlite-state-machine.ts';
 import { ALL_AUDIT, ALL_CHANGES, ALL_ENTRIES, EXPIRE_NOTHING, GENESIS, Harness, put, write } from '../testing/harness.ts';

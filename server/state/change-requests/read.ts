@@ -12,7 +12,7 @@ import { awaitedPart } from './record.ts';
 import { changeRequests } from './schema.ts';
 import { prepareRequestStore } from './store.ts';
 import type { RequestChangeRow, RequestHead, RequestQueries, RequestRow } from './types.ts';
-import type { Keyring } from '../../encryption/keyring.ts';
+import type { Keyring } from '../../libraries/encryption/keyring.ts';
 import { isPurged } from '../stored-value.ts';
 
 /** Most bytes of base values in one result. */

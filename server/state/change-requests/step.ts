@@ -7,7 +7,7 @@ import { changeHash } from './store.ts';
 import type { RequestHead, RequestRefusal, RequestResult, Step, StepBody } from './types.ts';
 import { applyRolloutStep } from '../rollouts/apply.ts';
 import { inProgress, isRolling } from '../rollouts/record.ts';
-import { plaintextBytes } from '../../encryption/envelope.ts';
+import { plaintextBytes } from '../../libraries/encryption/envelope.ts';
 import { storedOf, valueCells } from '../stored-value.ts';
 
 // These limits are part of level 4, because replicas must agree on them.

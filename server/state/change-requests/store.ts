@@ -6,7 +6,7 @@ import { StateCorruptionError } from '../errors.ts';
 import { changeRequests, requestChanges, requestSteps } from './schema.ts';
 import type { RequestChangeRow, RequestHead } from './types.ts';
 import { rolloutInstances, rollouts } from '../rollouts/schema.ts';
-import type { Stored } from '../../encryption/envelope.ts';
+import type { Stored } from '../../libraries/encryption/envelope.ts';
 import { isPurged, plaintextBytesIn, storedIn } from '../stored-value.ts';
 
 const p = sql.placeholder;

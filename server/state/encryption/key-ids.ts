@@ -1,5 +1,5 @@
 /** Finds the keys that a state needs, without having any of them. */
-import { KEY_ID_END, keyIdOf } from '../../encryption/envelope.ts';
+import { KEY_ID_END, keyIdOf } from '../../libraries/encryption/envelope.ts';
 import type { Connection } from '../database.ts';
 import { prepareWebhookRevisions, webhookKeyId } from '../webhooks/read.ts';
 import { prepareEncryptionRow } from './schema.ts';

@@ -1,6 +1,6 @@
 /** Queries on encryption and rewrites. */
-import { keyIdOf, plaintextBytes } from '../../encryption/envelope.ts';
-import type { Keyring } from '../../encryption/keyring.ts';
+import { keyIdOf, plaintextBytes } from '../../libraries/encryption/envelope.ts';
+import type { Keyring } from '../../libraries/encryption/keyring.ts';
 import type { Connection } from '../database.ts';
 import { lazily } from '../lazily.ts';
 import type { AnswerOf, Query } from '../types.ts';

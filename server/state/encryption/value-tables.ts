@@ -1,7 +1,14 @@
 /** One view of all tables with values, by which rewrites and purges change rows in place. Row ids are equal on all replicas. */
 import type { Database } from 'better-sqlite3';
 import type { LogPosition } from '../../../lib/contract/model.ts';
-import { type Stored, type ValueName, formatRequestHash, keyIdOf, parseRequestHash, requestHashName } from '../../encryption/envelope.ts';
+import {
+  type Stored,
+  type ValueName,
+  formatRequestHash,
+  keyIdOf,
+  parseRequestHash,
+  requestHashName,
+} from '../../libraries/encryption/envelope.ts';
 import { changeHash } from '../change-requests/store.ts';
 import { StateCorruptionError } from '../errors.ts';
 import { AUDIT_ORDINALS } from '../schema.ts';

@@ -12,7 +12,7 @@ import { type EventRevision, prepareEventsAfter, readChanges } from './changes.t
 import type { HistoryReader } from './history.ts';
 import type { ReadPoint } from './read-point.ts';
 import { type StoredReader, proven } from './revision-rows.ts';
-import type { Keyring } from '../../encryption/keyring.ts';
+import type { Keyring } from '../../libraries/encryption/keyring.ts';
 import { isPurged, plaintextBytesIn, storedIn, valueFields } from '../stored-value.ts';
 
 const p = sql.placeholder;

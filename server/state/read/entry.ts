@@ -11,7 +11,7 @@ import { StateCorruptionError } from '../errors.ts';
 import { entries, meta, revisions } from '../schema.ts';
 import type { Query, QueryName, ReadAnswer } from '../types.ts';
 import { entryRow, proven } from './revision-rows.ts';
-import type { Keyring } from '../../encryption/keyring.ts';
+import type { Keyring } from '../../libraries/encryption/keyring.ts';
 import { storedIn } from '../stored-value.ts';
 
 const onLiveEntry = and(

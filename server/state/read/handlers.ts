@@ -35,7 +35,7 @@ import { prepareTouched } from './touched.ts';
 import { prepareEventPages, prepareWebhookProgress, prepareWebhooksToEncrypt } from '../webhooks/read.ts';
 import { userStatements } from '../users/statements.ts';
 import { prepareRolloutReads } from '../rollouts/read.ts';
-import type { Keyring } from '../../encryption/keyring.ts';
+import type { Keyring } from '../../libraries/encryption/keyring.ts';
 import { prepareEncryptionReads } from '../encryption/read.ts';
 import { readTextRows } from '../redaction/read.ts';
 import { holdOf, prepareHoldStore } from '../holds/schema.ts';

@@ -7,7 +7,7 @@ import { prepareStatements } from '../apply/statements.ts';
 import { prepareHandlers } from './handlers.ts';
 import { OwnedRanges } from './owned-ranges.ts';
 import { TermTable } from './terms.ts';
-import { Keyring } from '../../encryption/keyring.ts';
+import { Keyring } from '../../libraries/encryption/keyring.ts';
 
 /** Statements that may scan a table: what they scan, and why it is harmless. */
 const SCANS: readonly (readonly [detail: RegExp, statement: RegExp])[] = [

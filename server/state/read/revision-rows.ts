@@ -8,7 +8,7 @@ import { StateCorruptionError } from '../errors.ts';
 import { revisions } from '../schema.ts';
 import type { EntryRow, RevisionRow } from '../types.ts';
 import { verifiedValue } from '../value-hash.ts';
-import type { Stored } from '../../encryption/envelope.ts';
+import type { Stored } from '../../libraries/encryption/envelope.ts';
 import { isPurged, plaintextBytesIn, storedIn } from '../stored-value.ts';
 
 /** All columns of a revision except its value. */

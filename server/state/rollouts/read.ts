@@ -8,7 +8,7 @@ import type { AnswerOf, Query } from '../types.ts';
 import type { rolloutInstances } from './schema.ts';
 import { prepareRolloutStore } from './store.ts';
 import type { InstanceRow, RolloutQueries } from './types.ts';
-import type { Keyring } from '../../encryption/keyring.ts';
+import type { Keyring } from '../../libraries/encryption/keyring.ts';
 
 type Readers = { readonly [N in keyof RolloutQueries]: (query: Query<N>, moment: ReadPoint) => AnswerOf<N> };
 

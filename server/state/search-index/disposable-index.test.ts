@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Database } from '../../sqlite/driver.ts';
+import { Database } from '../../libraries/sqlite/driver.ts';
 import { SqliteStateMachine } from '../sqlite-state-machine.ts';
 import { SqliteStateReader } from '../sqlite-state-reader.ts';
 import { ALL_AUDIT, GENESIS, Harness, inTempDir, put, write } from '../testing/harness.ts';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { Database } from '../../sqlite/driver.ts';
+import { Database } from '../../libraries/sqlite/driver.ts';
 import { connectMemory } from '../database.ts';
 import { SqliteStateMachine } from '../sqlite-state-machine.ts';
 import { SqliteStateReader } from '../sqlite-state-reader.ts';

@@ -1,7 +1,7 @@
 import type { Database } from 'better-sqlite3';
 import { and, asc, eq, gt, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
-import { keyIdOf, parseRequestHash } from '../../encryption/envelope.ts';
+import { keyIdOf, parseRequestHash } from '../../libraries/encryption/envelope.ts';
 import { archiveRecordOf } from '../move-rows.ts';
 import { EVENT_FIELDS } from '../read/archive.ts';
 import { auditPlace } from '../read/audit.ts';

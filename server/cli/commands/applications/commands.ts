@@ -1,4 +1,4 @@
-import { COMMAND } from '../../../config/command-name.ts';
+import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { repeated } from '../../shared-options.ts';
 import type { Declaration } from '../../declaration.ts';
 

@@ -6,7 +6,7 @@
 import { assert, expect, test } from 'vitest';
 import { problem } from '../../../../lib/client/testing/scripted-server.ts';
 import type { RequestSummary } from '../../../../lib/contract/schemas/change-requests.ts';
-import { Random } from '../../../sim/random.ts';
+import { Random } from '../../../../testing/sim/random.ts';
 import { type Files, pipelineFixture } from './testing/pipeline-fixture.ts';
 
 const SEEDS = Array.from({ length: Number(process.env['CONFMAN_SEEDS'] ?? 6) }, (_, at) => at + 1);

@@ -1,7 +1,7 @@
 import { Option } from 'commander';
-import { COMMAND } from '../../../config/command-name.ts';
-import { logTable } from '../../../config/log-table.ts';
-import { upTable } from '../../../config/up-table.ts';
+import { COMMAND } from '../../../libraries/config/command-name.ts';
+import { logTable } from '../../../libraries/config/log-table.ts';
+import { upTable } from '../../../libraries/config/up-table.ts';
 import { settingOption, yesOption } from '../../shared-options.ts';
 import type { Declaration } from '../../declaration.ts';
 

@@ -1,11 +1,11 @@
 /** Commands that manage the log of a cluster in a store. They connect to the store, not to a node. */
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
-import { COMMAND } from '../../../config/command-name.ts';
-import { allSettingNames } from '../../../config/setting-names.ts';
-import { logTable } from '../../../config/log-table.ts';
-import { parseSettingsYaml } from '../../../config/settings-yaml.ts';
-import { resolveSettings } from '../../../config/sources.ts';
+import { COMMAND } from '../../../libraries/config/command-name.ts';
+import { allSettingNames } from '../../../libraries/config/setting-names.ts';
+import { logTable } from '../../../libraries/config/log-table.ts';
+import { parseSettingsYaml } from '../../../libraries/config/settings-yaml.ts';
+import { resolveSettings } from '../../../libraries/config/sources.ts';
 import type * as CreateLog from '../../../main/offline/create-log.ts';
 import type { Moved } from '../../../main/offline/create-log.ts';
 import type { StoreSettings } from '../../../main/open-store.ts';

@@ -1,7 +1,7 @@
 import { needsKeyFile } from '../../../../lib/contract/encryption-warnings.ts';
 import { joinCommand } from '../../../../lib/contract/join-command.ts';
 import { DEFAULT_GROUP } from '../../../../lib/contract/token.ts';
-import { COMMAND } from '../../../config/command-name.ts';
+import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { nodeIdFault } from '../../../../lib/contract/names.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';

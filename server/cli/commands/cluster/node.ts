@@ -1,10 +1,10 @@
-import { COMMAND } from '../../../config/command-name.ts';
-import { checkCertificates } from '../../../config/certificate-files.ts';
-import { loadNodeSettings } from '../../../config/load-node-settings.ts';
-import { nodeTable } from '../../../config/node-table.ts';
-import { variableName } from '../../../config/sources.ts';
+import { COMMAND } from '../../../libraries/config/command-name.ts';
+import { checkCertificates } from '../../../libraries/config/certificate-files.ts';
+import { loadNodeSettings } from '../../../libraries/config/load-node-settings.ts';
+import { nodeTable } from '../../../libraries/config/node-table.ts';
+import { variableName } from '../../../libraries/config/sources.ts';
 import { UsageError } from '../../exit.ts';
-import type { SettingTable } from '../../../config/setting.ts';
+import type { SettingTable } from '../../../libraries/config/setting.ts';
 import type { Io } from '../../io.ts';
 
 /** Runs a node in this process until it is told to stop. */

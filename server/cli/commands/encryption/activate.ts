@@ -4,7 +4,7 @@ import type { ConfmanClient } from '../../../../lib/client/create-client.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { WriteOptions } from '../../../../lib/client/types.ts';
 import { ActivateKeyRequest, type KeyActivated } from '../../../../lib/contract/schemas/encryption.ts';
-import { COMMAND } from '../../../config/command-name.ts';
+import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption } from '../../arguments.ts';
 import { withClient } from '../../with-client.ts';
 import { CommandError, UsageError } from '../../exit.ts';

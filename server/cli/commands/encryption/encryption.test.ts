@@ -1,8 +1,8 @@
 import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
-import { readKeyFile } from '../../../encryption/key-file.ts';
-import { idOfKey } from '../../../encryption/keyring.ts';
+import { readKeyFile } from '../../../libraries/encryption/key-file.ts';
+import { idOfKey } from '../../../libraries/encryption/keyring.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from '../../../features/encryption/testing/encryption-fixture.ts';
 import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
 

@@ -1,6 +1,6 @@
 /** `purge`: previews, confirms and erases old values. */
 import type { PurgeDryRun } from '../../../../lib/contract/schemas/encryption.ts';
-import { COMMAND } from '../../../config/command-name.ts';
+import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption, keyArgument, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
 import { withClient } from '../../with-client.ts';
 import { CommandError, UsageError } from '../../exit.ts';

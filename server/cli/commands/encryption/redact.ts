@@ -1,6 +1,6 @@
 /** `redact`: previews, confirms and erases a text from messages. */
 import type { Redaction } from '../../../../lib/contract/schemas/redaction.ts';
-import { COMMAND } from '../../../config/command-name.ts';
+import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption, readValueFile, textOption } from '../../arguments.ts';
 import { withClient } from '../../with-client.ts';
 import { CommandError, UsageError } from '../../exit.ts';

@@ -1,7 +1,7 @@
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { type Resolution, inKeyOrder, resolveLayers } from '../../../../lib/contract/inheritance.ts';
 import type { Entry } from '../../../../lib/contract/model.ts';
-import { COMMAND } from '../../../config/command-name.ts';
+import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { withHint } from '../../exit.ts';
 import { hasSources, readLayers } from '../../inherited.ts';
 import { flagOption, namespaceArgument, textOption, warnOfOptions } from '../../arguments.ts';

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { createClient } from '../../../../lib/client/create-client.ts';
-import { idOfKey } from '../../../encryption/keyring.ts';
+import { idOfKey } from '../../../libraries/encryption/keyring.ts';
 import { CliFixture } from '../../testing/cli-fixture.ts';
 import { apiKey } from '../../testing/test-node.ts';
 

@@ -5,7 +5,7 @@ import { streamClient } from '../../named-node.ts';
 import { preview } from '../../text-table.ts';
 import { withClient } from '../../with-client.ts';
 import type { WatchChange, WatchEvent } from '../../../../lib/contract/schemas/audit.ts';
-import type { OutputFormat } from '../../../config/client-table.ts';
+import type { OutputFormat } from '../../../libraries/config/client-table.ts';
 import type { Run } from '../../declaration.ts';
 
 /** Prints one line per change, or one JSON document per line, until interrupted. */

@@ -1,4 +1,4 @@
-import { COMMAND } from '../../../config/command-name.ts';
+import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { isNotFound } from '../../../../lib/client/errors.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';

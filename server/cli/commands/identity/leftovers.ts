@@ -3,7 +3,7 @@ import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { REVOCATIONS, revokeLeftover } from '../../../../lib/client/revoke-leftover.ts';
 import type { Leftover, Leftovers } from '../../../../lib/contract/schemas/users.ts';
 import { LEFTOVER_KINDS } from '../../../../lib/contract/users.ts';
-import { COMMAND } from '../../../config/command-name.ts';
+import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, UsageError } from '../../exit.ts';

@@ -1,6 +1,6 @@
 import type { Role } from '../../../../lib/contract/model.ts';
 import type { Invitation, RemovedUser, ResetUserRequest } from '../../../../lib/contract/schemas/users.ts';
-import { COMMAND } from '../../../config/command-name.ts';
+import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, UsageError } from '../../exit.ts';

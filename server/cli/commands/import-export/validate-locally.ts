@@ -10,8 +10,8 @@ import {
 import { requiredBy, requiredInConsumerText, requiredText } from '../../../../lib/contract/required.ts';
 import { rolloutInForce } from '../../../../lib/contract/rollouts.ts';
 import { isSecretKey } from '../../../../lib/contract/secrets.ts';
-import { matchValues } from '../../../schema-match/match-job.ts';
-import { textOf, toSchemaErrors } from '../../../schema-match/schema-errors.ts';
+import { matchValues } from '../../../libraries/schema-match/match-job.ts';
+import { textOf, toSchemaErrors } from '../../../libraries/schema-match/schema-errors.ts';
 import { confirmOption } from '../../arguments.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { mismatchRefusals } from './plan-errors.ts';

@@ -1,17 +1,17 @@
-import { COMMAND } from '../../../config/command-name.ts';
-import { checkCertificates } from '../../../config/certificate-files.ts';
-import { clientTable } from '../../../config/client-table.ts';
-import { loadNodeSettingsWithOrigins } from '../../../config/load-node-settings.ts';
-import { secretBomAdvice } from '../../../config/secret-bom.ts';
-import { nodeTable } from '../../../config/node-table.ts';
-import { parseFlags } from '../../../config/flags.ts';
-import { describeOrigin } from '../../../config/sources.ts';
+import { COMMAND } from '../../../libraries/config/command-name.ts';
+import { checkCertificates } from '../../../libraries/config/certificate-files.ts';
+import { clientTable } from '../../../libraries/config/client-table.ts';
+import { loadNodeSettingsWithOrigins } from '../../../libraries/config/load-node-settings.ts';
+import { secretBomAdvice } from '../../../libraries/config/secret-bom.ts';
+import { nodeTable } from '../../../libraries/config/node-table.ts';
+import { parseFlags } from '../../../libraries/config/flags.ts';
+import { describeOrigin } from '../../../libraries/config/sources.ts';
 import { resolveClientSettings } from '../../connect.ts';
 import { EXIT, UsageError } from '../../exit.ts';
 import { print } from '../../print.ts';
-import type { OutputFormat } from '../../../config/client-table.ts';
-import type { SettingTable } from '../../../config/setting.ts';
-import type { Resolved } from '../../../config/sources.ts';
+import type { OutputFormat } from '../../../libraries/config/client-table.ts';
+import type { SettingTable } from '../../../libraries/config/setting.ts';
+import type { Resolved } from '../../../libraries/config/sources.ts';
 import type { Io } from '../../io.ts';
 
 /** Prints the settings with which a node would run, or a command with `--client`, and the origin of each value. */

@@ -1,5 +1,5 @@
 import { parseToken, TokenError } from '../../../../lib/contract/token.ts';
-import { plainVersion } from '../../../config/units.ts';
+import { plainVersion } from '../../../libraries/config/units.ts';
 import { UsageError } from '../../exit.ts';
 import { connect } from '../../connect.ts';
 import { historyOfToken } from '../../state-file.ts';

@@ -1,5 +1,5 @@
 /** Commands for the groups in which namespaces are stored: routes and moves. Every change shows its plan first. */
-import { COMMAND } from '../../../config/command-name.ts';
+import { COMMAND } from '../../../libraries/config/command-name.ts';
 import type { Registry } from '../../../../lib/contract/schemas/shards.ts';
 import { isGroupId } from '../../../../lib/contract/token.ts';
 import type { ShardOptions, ShardOutcome } from '../../../../lib/client/resources/shards.ts';

@@ -1,5 +1,5 @@
 import type { Webhook, WebhookChange, WebhookDelivery } from '../../../../lib/contract/schemas/webhooks.ts';
-import { COMMAND } from '../../../config/command-name.ts';
+import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { readValueFile, textOption } from '../../arguments.ts';
 import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';

@@ -1,7 +1,7 @@
 /** Three nodes in memory with two encryption keys. Each test gets new ones, and runs the driver of rewrites itself. */
 import { expect, onTestFinished } from 'vitest';
 import type { EncryptionStatus } from '../../../../lib/contract/schemas/encryption.ts';
-import { idOfKey } from '../../../encryption/keyring.ts';
+import { idOfKey } from '../../../libraries/encryption/keyring.ts';
 import { createRouting } from '../../../services/routing/routing.ts';
 import { EncryptionJob } from '../job.ts';
 import type { GroupClient } from '../../../jobs/group-client.ts';

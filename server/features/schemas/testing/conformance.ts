@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compileSchema, lintSchema } from '../../../../lib/values/schema/compile.ts';
 import { standardMismatches } from '../../../../lib/values/schema/mismatches.ts';
-import { matchValues } from '../../../schema-match/match-job.ts';
+import { matchValues } from '../../../libraries/schema-match/match-job.ts';
 
 interface Group {
   readonly description: string;

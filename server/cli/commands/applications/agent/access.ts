@@ -1,7 +1,7 @@
 /** Decides who may read from the agent. Without a token, only its address keeps others out. */
 import { hash, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
-import { isLoopback } from '../../../../config/units.ts';
+import { isLoopback } from '../../../../libraries/config/units.ts';
 import { ServiceError } from '../../../../services/errors.ts';
 
 export class Access {

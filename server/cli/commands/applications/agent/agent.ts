@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Failure, failureText } from '../../../../../lib/contract/instances.ts';
 import { joinTruncated } from '../../../../../lib/kernel/truncate.ts';
-import { isLoopback } from '../../../../config/units.ts';
+import { isLoopback } from '../../../../libraries/config/units.ts';
 import { flagOption, listOption, textOption } from '../../../arguments.ts';
 import type { Run } from '../../../declaration.ts';
 import { explain, UsageError } from '../../../exit.ts';

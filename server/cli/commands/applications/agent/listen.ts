@@ -4,7 +4,7 @@ import { accessSync, lstatSync, rmSync } from 'node:fs';
 import { type RequestListener, createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { dirname } from 'node:path';
-import { type HostPort, formatHostPort } from '../../../../config/units.ts';
+import { type HostPort, formatHostPort } from '../../../../libraries/config/units.ts';
 import { HTTP_SERVER_OPTIONS } from '../../../../http/limits.ts';
 
 const CONNECTIONS_MAX = 4096;

@@ -1,7 +1,7 @@
 /** An HTTP endpoint for the liveness and readiness probes of a supervisor such as the kubelet. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { type HostPort, formatHostPort, parseHostPort } from '../../../../config/units.ts';
+import { type HostPort, formatHostPort, parseHostPort } from '../../../../libraries/config/units.ts';
 import type { AddressInfo } from 'node:net';
 
 export interface LivenessEndpoint {

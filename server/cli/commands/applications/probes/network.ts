@@ -4,7 +4,7 @@ import { request as requestHttps } from 'node:https';
 import { connect } from 'node:net';
 import { type Failure, type FailureSource, failureText } from '../../../../../lib/contract/instances.ts';
 import { onAbort } from '../../../../../lib/kernel/on-abort.ts';
-import { isLoopback, parseHostPort } from '../../../../config/units.ts';
+import { isLoopback, parseHostPort } from '../../../../libraries/config/units.ts';
 
 /** A failure for the cluster, and a text for the local log, which may say more. */
 export interface Fault {

@@ -5,7 +5,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
 import { Liquid, LiquidError } from 'liquidjs';
-import { readTextFile } from '../../../../config/text-file.ts';
+import { readTextFile } from '../../../../libraries/config/text-file.ts';
 import { merged } from '../subscription/settings.ts';
 import { dataOf, toJson, toYaml, WrittenNumber } from './data.ts';
 import { shellWord } from './shell-word.ts';

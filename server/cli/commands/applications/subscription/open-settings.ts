@@ -5,7 +5,7 @@ import { acceptsCached } from '../../../../../lib/client/request.ts';
 import { type Failure, SERVICE_NAME, failureText } from '../../../../../lib/contract/instances.ts';
 import { READER_NAME } from '../../../../../lib/contract/schemas/readers.ts';
 import { onAbort } from '../../../../../lib/kernel/on-abort.ts';
-import { parseDurationMs } from '../../../../config/units.ts';
+import { parseDurationMs } from '../../../../libraries/config/units.ts';
 import { flagOption, listOption, namespaceArgument, textOption } from '../../../arguments.ts';
 import { type Connection, connect } from '../../../connect.ts';
 import { UsageError } from '../../../exit.ts';

@@ -1,7 +1,7 @@
 import { closeSync, createReadStream, existsSync, fsyncSync, openSync, rmSync, statSync, writeSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { BackupReader, type BackupHeader } from '../../../../backup/format.ts';
-import { renameDurable } from '../../../../disk/durable.ts';
+import { BackupReader, type BackupHeader } from '../../../../libraries/backup/format.ts';
+import { renameDurable } from '../../../../libraries/disk/durable.ts';
 import { flagOption, numberArgument, textOption } from '../../../arguments.ts';
 import { resolveClientSettings } from '../../../connect.ts';
 import { UsageError } from '../../../exit.ts';

@@ -1,4 +1,4 @@
-import { COMMAND } from '../../../../config/command-name.ts';
+import { COMMAND } from '../../../../libraries/config/command-name.ts';
 import { resolve } from 'node:path';
 import { flagOption, textOption } from '../../../arguments.ts';
 import { CommandError, UsageError } from '../../../exit.ts';

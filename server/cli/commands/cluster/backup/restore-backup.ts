@@ -1,7 +1,7 @@
-import { COMMAND } from '../../../../config/command-name.ts';
+import { COMMAND } from '../../../../libraries/config/command-name.ts';
 import { resolve } from 'node:path';
 import { truncateList } from '../../../../../lib/kernel/truncate.ts';
-import { loadNodeSettings } from '../../../../config/load-node-settings.ts';
+import { loadNodeSettings } from '../../../../libraries/config/load-node-settings.ts';
 import { UsageError } from '../../../exit.ts';
 import { printable } from '../../../text-table.ts';
 import { Progress } from '../../../progress.ts';

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { BackupHeader } from '../../../../backup/format.ts';
+import type { BackupHeader } from '../../../../libraries/backup/format.ts';
 
 const SCHEDULED = /^(\w+)-\d{8}T\d{9}Z\.confman-backup$/;
 /** Name that a download has in the directory until its header is known. */

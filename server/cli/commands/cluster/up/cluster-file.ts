@@ -3,8 +3,8 @@ import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeDirectory } from '../../../../../lib/client/node/make-directory.ts';
 import { readFileIfAny, replaceFile } from '../../../../../lib/client/node/atomic-file.ts';
-import { COMMAND } from '../../../../config/command-name.ts';
-import { generatedSecret, readGeneratedSecret } from '../../../../config/generated-secret.ts';
+import { COMMAND } from '../../../../libraries/config/command-name.ts';
+import { generatedSecret, readGeneratedSecret } from '../../../../libraries/config/generated-secret.ts';
 import { CommandError, UsageError } from '../../../exit.ts';
 
 export interface ClusterShape {

@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import type { ConfmanClient } from '../../../../../lib/client/create-client.ts';
 import { isConfmanError } from '../../../../../lib/client/errors.ts';
-import { COMMAND } from '../../../../config/command-name.ts';
-import { isInside, readKeyFile } from '../../../../encryption/key-file.ts';
-import { idOfKey } from '../../../../encryption/keyring.ts';
+import { COMMAND } from '../../../../libraries/config/command-name.ts';
+import { isInside, readKeyFile } from '../../../../libraries/encryption/key-file.ts';
+import { idOfKey } from '../../../../libraries/encryption/keyring.ts';
 import { activateKey } from '../../encryption/activate.ts';
 import { addKey, KEEP_A_COPY } from '../../encryption/keygen.ts';
 import { UsageError } from '../../../exit.ts';

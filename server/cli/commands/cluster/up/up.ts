@@ -1,9 +1,9 @@
 import { join, resolve as resolvePath } from 'node:path';
 import { type ConfmanClient, createClient } from '../../../../../lib/client/create-client.ts';
-import { allSettingNames } from '../../../../config/setting-names.ts';
-import { resolveSettings, variableName } from '../../../../config/sources.ts';
-import { upTable } from '../../../../config/up-table.ts';
-import { COMMAND } from '../../../../config/command-name.ts';
+import { allSettingNames } from '../../../../libraries/config/setting-names.ts';
+import { resolveSettings, variableName } from '../../../../libraries/config/sources.ts';
+import { upTable } from '../../../../libraries/config/up-table.ts';
+import { COMMAND } from '../../../../libraries/config/command-name.ts';
 import { CommandError, EXIT } from '../../../exit.ts';
 import { ensureLog } from '../external-log.ts';
 import { Child, describeExit } from './child.ts';
@@ -12,7 +12,7 @@ import { connectDemoInstances, loadDemo, loadDemoReview } from './demo.ts';
 import { checkPortsAreFree, layOut } from './ports.ts';
 import { untilReady } from './readiness.ts';
 import type { UnreadyNode } from './readiness.ts';
-import type { Values } from '../../../../config/setting.ts';
+import type { Values } from '../../../../libraries/config/setting.ts';
 import type { Io } from '../../../io.ts';
 import type { Run } from '../../../declaration.ts';
 import type { ClusterSecrets } from './cluster-file.ts';
@@ -112,7 +112,7 @@ async function resolveUpSettings(run: Run): Promise<UpValues> {
     const given = run.options[option];
     if (given !== undefined && run.explicit(option)) flags[name] = String(given);
   }
-  const { parseSettingsYaml } = await import('../../../../config/settings-yaml.ts');
+  const { parseSettingsYaml } = await import('../../../../libraries/config/settings-yaml.ts');
   return resolveSettings(upTable, { flags, env: run.io.env, parseYaml: parseSettingsYaml, otherNames: allSettingNames }).values;
 }
 

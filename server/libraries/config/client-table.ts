@@ -1,0 +1,85 @@
+/** Settings of the commands that connect to a cluster. */
+import { CONSISTENCY_MODES } from '../../../lib/contract/model.ts';
+import { nodeIdFault } from '../../../lib/contract/names.ts';
+import { parseToken, TokenError } from '../../../lib/contract/token.ts';
+import { list, nonEmpty, oneOf, optional, value } from './setting.ts';
+import { formatDuration, NotationError, parseBaseUrl, parseDurationMs, plainVersion } from './units.ts';
+
+export const ON_TIMEOUT = ['fail', 'redirect', 'forward'] as const;
+export const OUTPUT_FORMATS = ['table', 'json', 'yaml'] as const;
+export type OutputFormat = (typeof OUTPUT_FORMATS)[number];
+
+const waitMsMax = 30_000;
+
+function parseWait(text: string): number {
+  const ms = parseDurationMs(text);
+  if (ms > waitMsMax) throw new NotationError(`expected a duration up to ${formatDuration(waitMsMax)}`);
+  return ms;
+}
+
+function parseVersion(text: string): string {
+  const version = plainVersion(text);
+  try {
+    parseToken(version);
+    return version;
+  } catch (error) {
+    throw error instanceof TokenError ? new NotationError(error.message, { cause: error }) : error;
+  }
+}
+
+function parseNode(text: string): string {
+  const fault = nodeIdFault(text);
+  if (fault !== null) throw new NotationError(fault);
+  return text;
+}
+
+export const clientTable = {
+  endpoint: list({
+    placeholder: 'URL',
+    element: parseBaseUrl,
+    fallback: [],
+    doc: 'URL of a node; give several for failover. Default: the cluster of ./.confman, else http://127.0.0.1:6100.',
+  }),
+  key: optional({
+    placeholder: 'KEY',
+    parse: nonEmpty,
+    secret: true,
+    doc: 'API key. Default for nodes on this machine: the development key of ./.confman.',
+  }),
+  'token-file': optional({
+    placeholder: 'FILE',
+    parse: nonEmpty,
+    doc: 'File with a workload identity token, instead of an API key; read before each request.',
+  }),
+  consistency: optional({
+    placeholder: 'MODE',
+    parse: oneOf(CONSISTENCY_MODES),
+    doc: 'Read consistency: eventual, read-your-writes or linearizable.',
+  }),
+  'min-version': optional({
+    placeholder: 'VERSION',
+    parse: parseVersion,
+    doc: 'Minimum version for reads and writes, in addition to the saved version token.',
+  }),
+  'max-wait': optional({
+    placeholder: 'DURATION',
+    parse: parseWait,
+    format: formatDuration,
+    doc: 'How long a node waits for that version, up to 30s.',
+  }),
+  'on-timeout': optional({
+    placeholder: 'WHAT',
+    parse: oneOf(ON_TIMEOUT),
+    doc: 'Action when that wait ends: fail, redirect to the leader, or forward to it.',
+  }),
+  node: optional({ placeholder: 'NAME', parse: parseNode, doc: 'Node that serves the request, whichever endpoint receives it.' }),
+  ca: optional({ placeholder: 'FILE', parse: nonEmpty, doc: 'Certificate authority (PEM) of the nodes’ certificates.' }),
+  timeout: value({
+    placeholder: 'DURATION',
+    parse: parseDurationMs,
+    fallback: waitMsMax,
+    format: formatDuration,
+    doc: 'Time limit for a request, including all retries.',
+  }),
+  output: optional({ placeholder: 'FORMAT', parse: oneOf(OUTPUT_FORMATS), doc: 'Output format: table, json or yaml.' }),
+} as const;

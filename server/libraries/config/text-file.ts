@@ -1,0 +1,10 @@
+/** Reads text files in the forms in which people save them. */
+import { readFileSync } from 'node:fs';
+import { decodeText } from '../../../lib/values/decode-text.ts';
+
+/** @throws Error when the file cannot be read, or is not UTF-8 */
+export function readTextFile(path: string): string {
+  const { text, fault } = decodeText(readFileSync(path));
+  if (fault !== null) throw new Error(fault);
+  return text ?? '';
+}

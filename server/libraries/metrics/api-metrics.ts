@@ -1,0 +1,136 @@
+/** Metrics of the API for Prometheus. Labels are route patterns, never names of namespaces or keys. */
+import { setTimeout } from 'node:timers/promises';
+import { Counter, Gauge, Registry, collectDefaultMetrics } from 'prom-client';
+import type { MetricSample } from '../../engine/types.ts';
+import { type MetricFamily, familiesOf, renderMetrics } from './families.ts';
+import { type Durations, RequestDurations } from './request-durations.ts';
+
+/** Interval at which the delays of the event loop are measured: that of the library unless told otherwise. */
+const LOOP_MS = 10;
+
+export type ReadCacheUsage = Readonly<Record<'hits' | 'misses' | 'items' | 'bytes' | 'bytesMax', number>>;
+
+function readCacheFamilies({ hits, misses, items, bytes, bytesMax }: ReadCacheUsage): readonly MetricFamily[] {
+  return [
+    { name: 'confman_read_cache_hits_total', type: 'counter', help: 'Reads that the read cache has served', values: [{ value: hits }] },
+    {
+      name: 'confman_read_cache_misses_total',
+      type: 'counter',
+      help: 'Cacheable reads that went to the database',
+      values: [{ value: misses }],
+    },
+    { name: 'confman_read_cache_items', type: 'gauge', help: 'Entries and lists in the read cache', values: [{ value: items }] },
+    { name: 'confman_read_cache_bytes', type: 'gauge', help: 'Memory that the items of the read cache take', values: [{ value: bytes }] },
+    { name: 'confman_read_cache_max_bytes', type: 'gauge', help: 'Size limit of the read cache', values: [{ value: bytesMax }] },
+  ];
+}
+
+export interface MetricSources {
+  readonly waiters: () => number;
+  readonly blockingQueries: () => number;
+  /** The state of each active rollout. */
+  readonly rollouts: () => readonly string[];
+  readonly readCache: () => ReadCacheUsage;
+  /** The holds of the cluster, and this node's instances by their condition. */
+  readonly restarts: () => { readonly holds: number; readonly counts: Readonly<Record<string, number>> };
+  readonly belowFloor: () => number;
+}
+
+export class ApiMetrics {
+  readonly #registry = new Registry();
+  readonly #requests = new RequestDurations();
+  readonly #sources: MetricSources;
+  readonly #streams: Gauge<'route'>;
+  readonly #signIns: Counter<'result'>;
+  /** Beginning of the metrics of the process. They wake it a hundred times a second, so they begin with the first question. */
+  #ofProcess: Promise<void> | null = null;
+
+  constructor(sources: MetricSources) {
+    const registers = [this.#registry];
+    this.#sources = sources;
+    this.#streams = new Gauge({ name: 'confman_event_streams', help: 'Event streams that are open', labelNames: ['route'], registers });
+    this.#signIns = new Counter({ name: 'confman_sign_ins_total', help: 'Attempts to sign in', labelNames: ['result'], registers });
+  }
+
+  /** The durations of requests with these labels. `route` is the pattern of the route. */
+  durations(method: string, route: string, status: number): Durations {
+    return this.#requests.of(method, route, status);
+  }
+
+  streamOpened(route: string): void {
+    this.#streams.inc({ route });
+  }
+
+  streamClosed(route: string): void {
+    this.#streams.dec({ route });
+  }
+
+  signIn(result: 'accepted' | 'refused' | 'limited'): void {
+    this.#signIns.inc({ result });
+  }
+
+  /** Renders the metrics of the API and the process, together with those of the engine. */
+  async text(engine: readonly MetricSample[]): Promise<string> {
+    this.#ofProcess ??= this.#measureProcess();
+    await this.#ofProcess;
+    return renderMetrics([...this.#families(), ...familiesOf(engine)], this.#registry);
+  }
+
+  #families(): readonly MetricFamily[] {
+    const sources = this.#sources;
+    const rollouts = sources.rollouts();
+    const { holds, counts } = sources.restarts();
+    return [
+      this.#requests.family({
+        name: 'confman_http_request_duration_seconds',
+        help: 'Time from the headers of a request until its answer was handed to the network',
+      }),
+      {
+        name: 'confman_rollouts',
+        type: 'gauge',
+        help: 'Rollouts in progress, in the groups of this node',
+        values: [...new Set(['running', 'paused', ...rollouts])].map((state) => ({
+          labels: { state },
+          value: rollouts.filter((one) => one === state).length,
+        })),
+      },
+      {
+        name: 'confman_restart_holds',
+        type: 'gauge',
+        help: 'Holds in the cluster: an instance has failed with new values, and the rest of its service is held back',
+        values: [{ value: holds }],
+      },
+      {
+        name: 'confman_instances_behind',
+        type: 'gauge',
+        help: 'Instances on this node that run on last known good values, are held back, or wait for a restart permit',
+        values: Object.entries(counts).map(([condition, value]) => ({ labels: { condition }, value })),
+      },
+      {
+        name: 'confman_read_waiters',
+        type: 'gauge',
+        help: 'Reads that are waiting for a version or a quorum',
+        values: [{ value: sources.waiters() }],
+      },
+      ...readCacheFamilies(sources.readCache()),
+      {
+        name: 'confman_blocking_queries',
+        type: 'gauge',
+        help: 'Blocking queries of the Consul protocol that wait for a change',
+        values: [{ value: sources.blockingQueries() }],
+      },
+      {
+        name: 'confman_tokens_below_floor',
+        type: 'gauge',
+        help: 'Token elements accepted although the terms table no longer reaches back to them, since the start',
+        values: [{ value: sources.belowFloor() }],
+      },
+    ];
+  }
+
+  async #measureProcess(): Promise<void> {
+    collectDefaultMetrics({ register: this.#registry, eventLoopMonitoringPrecision: LOOP_MS });
+    // A delay is the time between two looks at the event loop, however late they are.
+    for (let look = 0; look < 2; look += 1) await setTimeout(LOOP_MS + 1);
+  }
+}

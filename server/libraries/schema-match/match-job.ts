@@ -1,0 +1,109 @@
+/** Validates values against schemas within time limits. Runs on a value thread. */
+import { createContext, Script } from 'node:vm';
+import type { EntryType } from '../../../lib/contract/model.ts';
+import { faultAt, type ValueFault } from '../../../lib/values/fault.ts';
+import { type CompiledSchema, compileSchema } from '../../../lib/values/schema/compile.ts';
+import { type Instance, instancesOf } from '../../../lib/values/schema/instances.ts';
+import { type Mismatch, MISMATCHES_MAX, mismatchesOf } from '../../../lib/values/schema/mismatches.ts';
+
+const VALUE_MS_MAX = 1000;
+const BATCH_MS_MAX = 3000;
+const CACHED_CHARS_MAX = 2 * 1024 * 1024;
+
+export interface MatchJob {
+  readonly kind: 'match';
+  /** JSON of each schema. */
+  readonly schemas: readonly string[];
+  /** Values, each with the indexes of its schemas. */
+  readonly values: readonly { readonly type: EntryType; readonly value: string; readonly schemas: readonly number[] }[];
+}
+
+export interface PlacedMismatch extends Mismatch, ValueFault {
+  readonly schema: number;
+}
+
+/** Mismatches of each value. The list ends before a value that exceeded a limit. */
+export type MatchResult = readonly (readonly PlacedMismatch[])[];
+
+const cache = new Map<string, CompiledSchema>();
+let cachedChars = 0;
+
+function compiled(text: string): CompiledSchema {
+  const known = cache.get(text);
+  if (known !== undefined) return known;
+  cachedChars += text.length;
+  for (const oldest of cache.keys()) {
+    if (cachedChars <= CACHED_CHARS_MAX) break;
+    cache.delete(oldest);
+    cachedChars -= oldest.length;
+  }
+  const schema = compileSchema(text);
+  cache.set(text, schema);
+  return schema;
+}
+
+const CALL = new Script('work()');
+const context = createContext({});
+
+/** Returns null if the work runs out of time or stack. The timeout of `node:vm` also interrupts a regular expression. */
+function within<T>(ms: number, work: () => T): T | null {
+  context['work'] = work;
+  try {
+    return ms <= 0 ? null : (CALL.runInContext(context, { timeout: Math.ceil(ms) }) as T);
+  } catch (error) {
+    if (error instanceof RangeError || (error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') return null;
+    throw error;
+  } finally {
+    context['work'] = null;
+  }
+}
+
+const INEXACT = 'has too many digits to be validated exactly: round the number, or store it as a string';
+
+/** A mismatch, with its place in the value if no path leads to it. */
+type Found = Mismatch & { readonly offset?: number };
+
+/** A number that a double cannot hold is accepted only if the doubles on both sides of it are. */
+function mismatchesIn(schema: CompiledSchema, text: string, { data, inexact, shifted }: Instance): readonly Found[] {
+  // Large doubles are all integers, and all even.
+  const hasMultiples = inexact.length > 0 && text.includes('"multipleOf"');
+  const lost = inexact.find(
+    ({ rounded, isInteger }) => !Number.isFinite(rounded) || (Math.abs(rounded) >= 2 ** 52 && (hasMultiples || !isInteger)),
+  );
+  if (lost !== undefined) return [{ path: [], detail: INEXACT, offset: lost.offset }];
+  const found = mismatchesOf(schema, data);
+  if (found.length > 0 || inexact.length === 0) return found;
+  const [doubt] = ([1, -1] as const).flatMap((direction) => mismatchesOf(schema, shifted(direction)));
+  return doubt === undefined ? [] : [{ path: doubt.path, detail: INEXACT }];
+}
+
+export function matchValues(job: MatchJob): MatchResult {
+  const schemas = job.schemas.map(compiled);
+  const results: (readonly PlacedMismatch[])[] = [];
+  let restMs = BATCH_MS_MAX;
+  for (const { type, value, schemas: indexes } of job.values) {
+    const check = (instance: Instance): readonly (Found & { schema: number; instance: Instance })[] =>
+      indexes.flatMap((schema) =>
+        mismatchesIn(schemas[schema] as CompiledSchema, job.schemas[schema] ?? '', instance).map((one) => ({ ...one, schema, instance })),
+      );
+    try {
+      const instances = instancesOf(type, value);
+      const startMs = performance.now();
+      const found = within(Math.min(VALUE_MS_MAX, restMs), () => instances.flatMap(check).slice(0, MISMATCHES_MAX));
+      restMs -= performance.now() - startMs;
+      if (found === null) break;
+      results.push(
+        found.map(({ path, detail, offset, schema, instance }) => ({
+          path,
+          schema,
+          ...faultAt(value, offset ?? instance.offsetOf(path), detail),
+        })),
+      );
+    } catch {
+      // The error is dropped, because it may quote the value.
+      const detail = 'must be representable as JSON: valid Unicode, and no circular or excessive YAML aliases';
+      results.push([{ path: [], schema: indexes[0] ?? 0, ...faultAt(value, 0, detail) }]);
+    }
+  }
+  return results;
+}

@@ -1,0 +1,200 @@
+/** Checks that everything which the documents say about the source tree is true. */
+import { existsSync } from 'node:fs';
+import { posix } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { isCode, isTest, readTree, ROOT } from './source-tree.ts';
+
+const tree = readTree();
+const documents = [...tree].filter(([path]) => path.endsWith('.md'));
+const TOP = /^(?:app|bench|components|docs|e2e|lib|scripts|server)\//;
+
+function textOf(path: string): string {
+  const text = tree.get(path);
+  if (text === undefined) throw new Error(`there is no ${path}`);
+  return text;
+}
+
+function isThere(path: string): boolean {
+  return existsSync(posix.join(ROOT, path));
+}
+
+/** Yields the lines outside fenced and indented code. */
+function* prose(text: string): Iterable<string> {
+  let fenced = false;
+  for (const line of text.split('\n')) {
+    if (line.startsWith('```')) fenced = !fenced;
+    else if (!fenced && !line.startsWith('    ')) yield line;
+  }
+}
+
+/** Returns the anchor that common forges give to a heading. */
+function anchorOf(heading: string): string {
+  const plain = heading.replaceAll('`', '').trim().toLowerCase();
+  return plain.replaceAll(/[^\p{L}\p{N} _-]/gu, '').replaceAll(' ', '-');
+}
+
+function anchorsOf(text: string): readonly string[] {
+  return [...prose(text)].flatMap((line) => (/^#+ /.test(line) ? [anchorOf(line.replace(/^#+ /, ''))] : []));
+}
+
+/** Returns a link that leads nowhere, or null. */
+function brokenLink(from: string, target: string): string | null {
+  if (/^[a-z]+:/.test(target)) return null;
+  const [path = '', anchor] = target.split('#');
+  const file = path === '' ? from : posix.normalize(posix.join(posix.dirname(from), path));
+  if (!isThere(file)) return `${from}: ${target}`;
+  return anchor === undefined || anchorsOf(textOf(file)).includes(anchor) ? null : `${from}: ${target}`;
+}
+
+/** Yields the tests that a line names in the form `file.test.ts` "name", "name". */
+function* testsNamed(from: string, line: string): Iterable<{ readonly file: string; readonly name: string }> {
+  let file: string | null = null;
+  for (const match of line.matchAll(/`([^`]+)`|"([^"]+)"/g)) {
+    const [, code, name] = match;
+    if (code !== undefined) {
+      const path = TOP.test(code) ? code : posix.join(posix.dirname(from), code);
+      file = /(?:\.test|\.spec|-suite)\.ts$/.test(path) && tree.has(path) ? path : null;
+    } else if (file !== null && name !== undefined) yield { file, name };
+  }
+}
+
+/** Returns the first group of every match in the prose of the chosen documents. */
+function matchesIn(chosen: RegExp, pattern: RegExp): { readonly from: string; readonly match: string }[] {
+  return documents
+    .filter(([from]) => chosen.test(from))
+    .flatMap(([from, text]) => [...[...prose(text)].join('\n').matchAll(pattern)].map(([, match = '']) => ({ from, match })));
+}
+
+/** Returns the first group of every match in the sources below a folder. */
+function declaredIn(folder: string, pattern: RegExp): string[] {
+  return [...tree]
+    .filter(([path]) => path.startsWith(folder) && isCode(path) && !isTest(path))
+    .flatMap(([, text]) => [...text.matchAll(pattern)].map(([, name = '']) => name));
+}
+
+describe('documents', () => {
+  test('link to what is there, down to the heading', () => {
+    const broken = documents.flatMap(([from, text]) =>
+      [...prose(text)].flatMap((line) =>
+        [...line.matchAll(/\]\(([^)\s]+)\)/g)].flatMap(([, target = '']) => brokenLink(from, target) ?? []),
+      ),
+    );
+    expect(broken).toEqual([]);
+    expect(documents.length).toBeGreaterThan(20);
+  });
+
+  test('name files and folders that are there', () => {
+    const missing = documents.flatMap(([from, text]) =>
+      [...prose(text)].flatMap((line) =>
+        [...line.matchAll(/`([^`\s]+)`/g)].flatMap(([, path = '']) =>
+          TOP.test(path) && !/[*{}<>…[]/.test(path) && !isThere(path) ? [`${from}: ${path}`] : [],
+        ),
+      ),
+    );
+    expect(missing).toEqual([]);
+  });
+
+  test('name no source file by a short path that no file ends in', () => {
+    const paths = [...tree.keys()].map((path) => `/${path}`);
+    const named = matchesIn(/^(?!docs\/(?:guides|operating|reference)\/)/, /`([\w-]+(?:\/[\w-]+)*(?:\.[a-z]+)*\.tsx?)`/g);
+    expect(named.filter(({ match }) => !/[A-Z]{4}/.test(match) && !paths.some((path) => path.endsWith(`/${match}`)))).toEqual([]);
+    expect(named.length).toBeGreaterThan(100);
+  });
+
+  test('name tests that are there, word for word', () => {
+    const named = documents.flatMap(([from, text]) => [...prose(text)].flatMap((line) => [...testsNamed(from, line)]));
+    const absent = named.filter(({ file, name }) => !textOf(file).includes(name));
+    expect(absent).toEqual([]);
+    expect(named.length).toBeGreaterThan(10);
+  });
+
+  test('tell of every metric, in docs/operating/monitoring.md, and of no other', () => {
+    const sources = [
+      'server/node/metrics.ts',
+      'server/replica/cluster/metrics.ts',
+      'server/libraries/metrics/api-metrics.ts',
+      'server/main/certificate-watch.ts',
+    ]
+      .map(textOf)
+      .join('\n');
+    const exported = [...sources.matchAll(/(?:name: |gauge\(\s*)'(confman_[a-z_]+)'/g)].map(([, name]) => name);
+    const told = [...textOf('docs/operating/monitoring.md').matchAll(/`(confman_[a-z_]+)`/g)].map(([, name]) => name);
+    expect(exported.length).toBeGreaterThan(20);
+    expect(new Set(told)).toEqual(new Set(exported));
+  });
+
+  test('tell of every metric of an external log, and of no other', () => {
+    const exported = [...textOf('server/external-log/log-status.ts').matchAll(/'(confman_shared_log_[a-z_]+)'/g)].map(([, name]) => name);
+    const told = [...textOf('docs/operating/external-log.md').matchAll(/`(confman_shared_log_[a-z_]+)`/g)].map(([, name]) => name);
+    expect(exported.length).toBeGreaterThan(5);
+    expect(new Set(told)).toEqual(new Set(exported));
+  });
+
+  test('have a section for every alert, and describe the metrics that it uses', () => {
+    const rules = textOf('deploy/prometheus/alerts.yaml').split('- alert: ').slice(1);
+    const links = rules.map((rule) => /runbook_url: (\S+#\S+)/.exec(rule)?.[1] ?? 'missing');
+    expect(links.flatMap((link) => brokenLink('README.md', link) ?? [])).toEqual([]);
+    const metrics = rules.flatMap((rule) => rule.match(/confman_[a-z_]+/g) ?? []);
+    expect(metrics.filter((name) => !documents.some(([, text]) => text.includes(`\`${name}\``)))).toEqual([]);
+    expect(rules.length).toBeGreaterThan(10);
+  });
+
+  test('name a version or command level instead of "this release"', () => {
+    // The CLI reference means version tokens.
+    const pages = /^(?:README|docs\/(?!internals|reference\/cli))/;
+    expect(matchesIn(pages, /\b(this (?:release|version)|(?:earlier|older|previous|next) releases?)\b/gi)).toEqual([]);
+  });
+
+  test('list every resource and method of the client', () => {
+    const rows = textOf('docs/guides/client.md').split('\n');
+    const classes = textOf('lib/client/core-client.ts') + textOf('lib/client/create-client.ts');
+    const resources = [...classes.matchAll(/^ {2}readonly (\w+): (\w+);$/gm)];
+    const sources = declaredIn('lib/client/resources/', /^export class (\w+ [^]*?)^}/gm);
+    for (const [, name, type] of resources) {
+      const source = sources.find((text) => text.startsWith(`${type} `)) ?? '';
+      const methods = [...source.matchAll(/^ {2}(?:async )?\*?(?!constructor)(\w+)[(<]/gm)].map(([, method]) => method);
+      const listed = /`([\w ]+)` \|$/.exec(rows.find((row) => row.startsWith(`| \`client.${name}\` |`)) ?? '')?.[1];
+      expect(new Set(listed?.split(' ')), name).toEqual(new Set(methods));
+      expect(methods, name).not.toEqual([]);
+    }
+    expect(resources.length).toBeGreaterThan(10);
+  });
+
+  test('describe every table of the state', () => {
+    const tables = declaredIn('server/state/', /sqliteTable\(\s*'(\w+)'/g);
+    const rows = textOf('server/state/README.md').match(/^\| `[^|]+\|/gm) ?? [];
+    expect(tables.filter((name) => !rows.some((row) => row.includes(`\`${name}\``)))).toEqual([]);
+    expect(tables.length).toBeGreaterThan(20);
+  });
+
+  test('name the version of the package, as the manifests do', () => {
+    const { version } = JSON.parse(textOf('package.json')) as { readonly version: string };
+    expect(/^## (\d\S+)/m.exec(textOf('CHANGELOG.md'))?.[1]).toBe(version);
+    expect(textOf('docs/operating/upgrades.md')).toContain(`\n| ${version} | `);
+    const named = [...tree]
+      .filter(([path]) => /^(?:deploy|docs)\//.test(path))
+      .flatMap(([, text]) => text.match(/(?<=newTag: |[vV]ersion: |confman:|confman-\w+-)\d+\.\d+\.\d+/g) ?? []);
+    expect(new Set(named)).toEqual(new Set([version]));
+  });
+
+  test('list the same releases as the upgrade tests', () => {
+    const changelog = textOf('CHANGELOG.md');
+    const released: readonly string[] = changelog.match(/(?<=^## )\d\S+/gm) ?? [];
+    expect(textOf('docs/operating/upgrades.md').match(/(?<=^\| )\d+\.\d+\.\d+(?= \|)/gm)).toEqual(released);
+    // The commit of a release cannot contain its own hash, so it is due with the first change after it.
+    const due = changelog.includes('\n## Unreleased\n') ? released : released.slice(1);
+    expect(textOf('e2e/cluster/builds.ts').match(/(?<=')[\d.]+(?=': '[0-9a-f]{7,}')/g)).toEqual(expect.arrayContaining([...due]));
+  });
+
+  test('are all in the index of the manual', () => {
+    const pages = documents.flatMap(([path]) => /^docs\/(?!README|internals\/adr)(.+)/.exec(path)?.[1] ?? []);
+    expect(pages.filter((page) => !textOf('docs/README.md').includes(`](${page})`))).toEqual([]);
+    expect(pages.length).toBeGreaterThan(20);
+  });
+
+  test('list every decision record', () => {
+    const records = [...tree.keys()].filter((path) => /^docs\/internals\/adr\/\d{4}-/.test(path)).map((path) => posix.basename(path));
+    const listed = [...textOf('docs/internals/adr/README.md').matchAll(/\]\((\d{4}-[^)]+)\)/g)].map(([, name]) => name);
+    expect(listed).toEqual(records.toSorted());
+  });
+});

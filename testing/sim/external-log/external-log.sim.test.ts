@@ -1,0 +1,69 @@
+import { describe, expect, test } from 'vitest';
+import { loadBundled } from '../bundled.ts';
+import { loadMutant } from '../mutant-simulation.ts';
+import type * as Simulation from './log-simulation.ts';
+import { LOG_MUTANTS } from './mutants.ts';
+import type * as Runs from './runs.ts';
+
+const SEEDS = 60;
+const LINES = 60;
+
+async function hold(world: Simulation.LogWorld, annotate: (message: string) => Promise<unknown>): Promise<Runs.LogTally['counts']> {
+  const { runLogSeeds, describeLogTally, replayLog, replayLogCommand } = await loadBundled<typeof Runs>('testing/sim/external-log/runs.ts');
+  const tally = await runLogSeeds(1, SEEDS, world);
+  await annotate(describeLogTally(tally));
+  if (tally.failure !== null) {
+    const { seed } = tally.failure;
+    const lines: string[] = [];
+    await replayLog({ seed, world }, LINES, (line) => void lines.push(line));
+    expect.unreachable(`${lines.join('\n')}\nreplay: ${replayLogCommand(seed, world)}`);
+  }
+  return tally.counts;
+}
+
+describe('a shared log', () => {
+  test('keeps every promise over a store that lies, as long as the store loses nothing', async ({ annotate }) => {
+    const counts = await hold('honest', annotate);
+    // Runs in which nothing happens would prove nothing.
+    expect(counts.acknowledged / SEEDS).toBeGreaterThan(20);
+    expect(counts.crashes / SEEDS).toBeGreaterThan(2);
+    expect(counts.failovers / SEEDS).toBeGreaterThan(1);
+    expect(counts.takeOvers / SEEDS).toBeGreaterThan(2);
+    expect(counts.snapshots / SEEDS).toBeGreaterThan(1);
+    expect(counts.trimmed / SEEDS).toBeGreaterThan(5);
+  });
+
+  test('has one meaning for each name when the store loses entries, and puts back or tells what is missing', async ({ annotate }) => {
+    const counts = await hold('losses', annotate);
+    expect(counts.refilled / SEEDS).toBeGreaterThan(2);
+    expect(counts.parted).toBeGreaterThan(5);
+    expect(counts.lost).toBeGreaterThan(5);
+  });
+
+  test('trims the log behind no state that is wrong', async ({ annotate }) => {
+    const counts = await hold('wrong-states', annotate);
+    expect(counts.parted).toBeGreaterThan(5);
+    expect(counts.trimmed / SEEDS).toBeGreaterThan(5);
+  });
+});
+
+describe('the checkers of the shared log cry alarm at', () => {
+  for (const mutant of LOG_MUTANTS) {
+    test(`${mutant.name} (${mutant.rule})`, async ({ annotate }) => {
+      const { simulateLog } = await loadMutant<typeof Simulation>('testing/sim/external-log/log-simulation.ts', mutant);
+      const others: string[] = [];
+      for (let seed = mutant.firstSeed ?? 1; seed <= mutant.seedsMax; seed += 1) {
+        const { alarm } = await simulateLog({ seed, world: mutant.world });
+        if (alarm === null) continue;
+        if (!mutant.alarm.test(alarm.message)) {
+          others.push(alarm.message);
+          continue;
+        }
+        await annotate(`seed ${seed}: ${alarm.message}`);
+        expect(seed).toBeLessThanOrEqual(mutant.seedsMax);
+        return;
+      }
+      expect.unreachable(`${mutant.name} went unnoticed for ${mutant.seedsMax} seeds; other alarms: ${others.join('; ')}`);
+    });
+  }
+});

@@ -1,0 +1,379 @@
+/**
+ * One seed, one cluster whose log is kept by a store that lies: clients work while things go wrong, then everything is healed, and
+ * progress is demanded. Without losses every promise is kept. With losses the store forgets what it had acknowledged, now and then; then
+ * one name still means one entry, everybody ends with the log, and nothing disappears unnoticed. With wrong states now and then a node leaves
+ * out what it applies: in the end every state must be what the log says, although the log was trimmed.
+ */
+import { createHash } from 'node:crypto';
+import type { LogPosition } from '../../../lib/contract/model.ts';
+import { assert } from '../../../lib/kernel/assert.ts';
+import type { RecordedOperation } from '../../history/record.ts';
+import { LOG_BEGINNING } from '../../../server/external-log/types.ts';
+import { REFERENCE } from '../machines.ts';
+import { CALM, SimNetwork } from '../network.ts';
+import { Random } from '../random.ts';
+import { Scheduler } from '../scheduler.ts';
+import { LogClient } from './log-client.ts';
+import { checkHistory } from './check-history.ts';
+import { LogSimNode } from './log-sim-node.ts';
+import { Stores } from './stores.ts';
+import { IDENTITY, Oracle } from './oracle.ts';
+
+/** `honest`: the store loses nothing. `losses`: it loses acknowledged entries. `wrong-states`: nodes do, from their states. */
+export type LogWorld = 'honest' | 'losses' | 'wrong-states';
+
+export interface LogSimulationOptions {
+  readonly seed: number;
+  readonly world: LogWorld;
+  readonly trace?: ((line: string) => void) | undefined;
+}
+
+export interface LogSimulationResult {
+  readonly seed: number;
+  /** What was broken; null when every promise was kept. */
+  readonly alarm: Error | null;
+  readonly counts: {
+    readonly entries: number;
+    readonly acknowledged: number;
+    readonly reads: number;
+    readonly crashes: number;
+    readonly failovers: number;
+    readonly takeOvers: number;
+    readonly refilled: number;
+    readonly snapshots: number;
+    /** Entries that the log has let go of. */
+    readonly trimmed: number;
+    /** States that were given up: they held lost entries, or were wrong. */
+    readonly parted: number;
+    /** Acknowledged writes that are not in the log in the end. */
+    readonly lost: number;
+  };
+}
+
+const CHAOS_MS = 12_000;
+const SETTLE_MS = 40_000;
+const CLIENTS = 5;
+
+class LogSimulation {
+  readonly #options: LogSimulationOptions;
+  readonly #hasLosses: boolean;
+  readonly #random: Random;
+  readonly #scheduler: Scheduler;
+  readonly #stores: Stores;
+  readonly #network: SimNetwork;
+  readonly #nodes: readonly LogSimNode[];
+  readonly #clients: LogClient[] = [];
+  readonly #history: RecordedOperation[] = [];
+  readonly #acknowledged = new Map<string, LogPosition>();
+  readonly #never = new Set<string>();
+  readonly #looks = new Map<LogSimNode, (() => boolean)[]>();
+  /** What was applied at each term and index, by whomever. */
+  readonly #applied = new Map<string, string>();
+  #alarm: Error | null = null;
+  #isActive = true;
+  #isPeace = false;
+  readonly #truth = new Oracle();
+  #parted = 0;
+  #lost = 0;
+  #powerLosses = 0;
+  #wiped = 0;
+  #takeOvers = 0;
+  #refilled = 0;
+  #snapshots = 0;
+
+  constructor(options: LogSimulationOptions) {
+    this.#options = options;
+    this.#random = new Random(options.seed);
+    this.#scheduler = new Scheduler(this.#random.fork('order'));
+    this.#stores = new Stores(this.#scheduler, this.#random.fork('stores'), (error) => this.#failed(error));
+    this.#network = new SimNetwork(this.#scheduler, this.#random.fork('network'));
+    this.#hasLosses = options.world === 'losses';
+    // It takes three to know who is wrong.
+    const nodesMin = options.world === 'wrong-states' ? 3 : 2;
+    const names = ['n1', 'n2', 'n3', 'n4'].slice(0, nodesMin + this.#random.int(5 - nodesMin));
+    this.#nodes = names.map((name) => this.#makeNode(name));
+  }
+
+  #makeNode(name: string): LogSimNode {
+    return new LogSimNode({
+      name,
+      scheduler: this.#scheduler,
+      network: this.#network,
+      stores: this.#stores,
+      random: this.#random.fork(name),
+      kind: REFERENCE,
+      checkpoints: { walBytes: 8000, aheadBytes: 1e9, restBytes: 0, intervalMs: 2_000 },
+      watcher: {
+        applying: (inputs) => {
+          for (const { entry } of inputs) this.#guarded(() => this.#learn(name, `${entry.term}:${entry.index}`, entry.data));
+        },
+        applied: () => undefined,
+        point: () => undefined,
+      },
+      published: (node) => this.#published(node),
+      failed: (error) => this.#failed(error),
+      parted: (node) => {
+        this.#parted += 1;
+        this.#trace(() => `${node.name} gives its state up`);
+        if (this.#options.world === 'honest') this.#failed(new Error(`${node.name} gives its state up, although nothing was lost`));
+      },
+      trace: (line) => this.#trace(line),
+    });
+  }
+
+  #learn(node: string, name: string, data: Uint8Array): void {
+    const digest = createHash('sha1').update(data).digest('base64');
+    const known = this.#applied.get(name) ?? digest;
+    assert(known === digest, () => `${node} applies another entry as ${name} than others did`);
+    this.#applied.set(name, digest);
+  }
+
+  async run(): Promise<LogSimulationResult> {
+    try {
+      await this.#begin();
+      await this.#pass(CHAOS_MS, () => false);
+      this.#makePeace();
+      await this.#demandProgress();
+      this.#judge();
+    } catch (error) {
+      this.#failed(error);
+    }
+    for (const node of this.#nodes) this.#count(node);
+    for (const node of this.#nodes) node.close();
+    return {
+      seed: this.#options.seed,
+      alarm: this.#alarm,
+      counts: {
+        entries: this.#applied.size,
+        acknowledged: this.#acknowledged.size,
+        reads: this.#history.filter(({ op }) => op === 'read').length,
+        crashes: this.#nodes.reduce((sum, { crashes }) => sum + crashes, 0),
+        failovers: this.#stores.failovers,
+        takeOvers: this.#takeOvers,
+        refilled: this.#refilled,
+        snapshots: this.#snapshots,
+        trimmed: this.#stores.primary.trimmedTo,
+        parted: this.#parted,
+        lost: this.#lost,
+      },
+    };
+  }
+
+  async #begin(): Promise<void> {
+    await this.#stores.primary.create(IDENTITY, LOG_BEGINNING);
+    const { random } = this.#network;
+    this.#stores.conditions = {
+      unheard: random.between(0, 0.05),
+      late: random.between(0, 0.08),
+      unanswered: random.between(0, 0.08),
+      soft: random.between(0, 0.1),
+      delayMsMax: random.between(1, 30),
+    };
+    this.#network.conditions = { ...CALM, reset: random.between(0, 0.01), delayMsMax: random.between(2, 20) };
+    for (const node of this.#nodes) node.boot();
+    for (let number = 1; number <= CLIENTS; number += 1) {
+      const name = `c${number}`;
+      const client = new LogClient({
+        name,
+        scheduler: this.#scheduler,
+        random: this.#random.fork(name),
+        nodes: this.#nodes,
+        history: this.#history,
+        acknowledged: this.#acknowledged,
+        never: this.#never,
+        refused: (node, { term, index }) => {
+          if (this.#options.world === 'honest')
+            this.#failed(new Error(`${node.name} does not know the version ${term}:${index} that was given out`));
+        },
+        onPublished: (node, look) => void this.#looksAt(node).push(look),
+        active: () => this.#isActive,
+      });
+      this.#clients.push(client);
+      client.start();
+    }
+    this.#strikeLater();
+    if (this.#options.world === 'wrong-states') this.#forgetLater();
+  }
+
+  /** Once in the beginning: for a moment, one node forgets what it applies. */
+  #forgetLater(): void {
+    const node = this.#random.pick(this.#nodes);
+    const fromMs = this.#random.between(500, 4_000);
+    this.#scheduler.after(fromMs, null, () => (node.forgets = true));
+    this.#scheduler.after(fromMs + this.#random.between(200, 1_500), null, () => (node.forgets = false));
+  }
+
+  // ------------------------------------------------------------------------------------------------- what goes wrong
+
+  #strikeLater(): void {
+    this.#scheduler.after(this.#random.between(50, 900), null, () => {
+      if (this.#isPeace) return;
+      this.#strike();
+      this.#strikeLater();
+    });
+  }
+
+  #later(delayMs: number, run: () => void): void {
+    this.#scheduler.after(delayMs, null, () => !this.#isPeace && run());
+  }
+
+  #strike(): void {
+    const random = this.#random;
+    const node = random.pick(this.#nodes);
+    const faults: Readonly<Record<string, () => void>> = {
+      kill: () => this.#restart(node, 'kill'),
+      'power-loss': () => this.#restart(node, 'power'),
+      pause: () => {
+        node.pause();
+        this.#later(random.between(50, 2_000), () => node.resume());
+      },
+      'no-store': () => {
+        this.#stores.cut.add(node.name);
+        this.#later(random.between(100, 3_000), () => this.#stores.cut.delete(node.name));
+      },
+      'no-peers': () => {
+        for (const other of this.#nodes) {
+          this.#network.cut(node.name, other.name);
+          this.#network.cut(other.name, node.name);
+        }
+        this.#later(random.between(200, 3_000), () => this.#network.healAll());
+      },
+      failover: () => this.#failOver(),
+      // One rack: the store fails over, and whoever writes dies with the old primary.
+      'lost-rack': () => {
+        this.#failOver();
+        for (const one of this.#nodes) if (one.node?.replica?.writes === true) this.#restart(one, random.pick(['kill', 'power']));
+      },
+      'clock-jump': () => (node.wallSkewMs += random.between(-3000, 3000)),
+      'false-hint': () => node.run(() => node.node?.replica?.hint((node.node.replica.position.index ?? 0) + 1 + random.int(20))),
+      'take-over': () => node.run(() => node.node?.replica?.takeOver()),
+    };
+    const kind = random.pick(Object.keys(faults));
+    this.#trace(() => `fault: ${kind} (${node.name})`);
+    faults[kind]?.();
+  }
+
+  #failOver(): void {
+    this.#stores.failOver(this.#hasLosses ? this.#random.int(5) : null);
+  }
+
+  #restart(node: LogSimNode, mode: 'kill' | 'power'): void {
+    if (mode === 'power') this.#powerLosses += 1;
+    this.#count(node);
+    node.restart(mode, this.#random.between(1, 1500));
+  }
+
+  #count({ node }: LogSimNode): void {
+    this.#takeOvers += node?.replica?.counters.takeOvers ?? 0;
+    this.#refilled += node?.replica?.counters.refilled ?? 0;
+    this.#snapshots += node?.snapshots.made ?? 0;
+  }
+
+  #makePeace(): void {
+    this.#isPeace = true;
+    this.#stores.heal();
+    this.#network.healAll();
+    this.#network.conditions = CALM;
+    for (const node of this.#nodes) node.resume();
+    this.#trace(() => 'peace');
+  }
+
+  // ------------------------------------------------------------------------------------------------- what must hold
+
+  async #pass(ms: number, done: () => boolean): Promise<void> {
+    await this.#scheduler.run(
+      this.#scheduler.nowMs + ms,
+      () => undefined,
+      () => this.#alarm !== null || done(),
+    );
+    if (this.#alarm !== null) throw this.#alarm;
+  }
+
+  async #demandProgress(): Promise<void> {
+    const before = this.#acknowledged.size;
+    await this.#pass(SETTLE_MS, () => {
+      this.#administer();
+      return this.#acknowledged.size > before + 2 * CLIENTS;
+    });
+    assert(this.#acknowledged.size > before, () => `no write was acknowledged within ${SETTLE_MS} ms after everything was healed`);
+    this.#isActive = false;
+    await this.#pass(SETTLE_MS, () => this.#nodes.every((node) => this.#isLevel(node)));
+    await this.#pass(SETTLE_MS, () => this.#nodes.every((node) => this.#isRight(node)));
+    for (const node of this.#nodes) assert(this.#isRight(node), () => `the state of ${node.name} is not what the log leads to`);
+    for (const node of this.#nodes)
+      assert(this.#isLevel(node), () => `${node.name} has not come to the end of the log after everything was healed`);
+  }
+
+  /** Does what the manual says when a store lacks entries that nobody can put back: lets go of the states that have them. */
+  #administer(): void {
+    const ahead = this.#nodes.filter(({ node }) => node?.replica?.wentBack !== null && node?.replica?.wentBack !== undefined);
+    if (ahead.length === 0) return;
+    assert(this.#hasLosses, () => `${ahead[0]?.name} misses entries that the store never lost`);
+    for (const node of ahead) node.wipe();
+    this.#wiped += ahead.length;
+  }
+
+  /** Whether a node has the state that the whole log leads to, from its beginning on. */
+  #isRight(node: LogSimNode): boolean {
+    return this.#isLevel(node) && node.machine?.hash() === this.#truth.hashOf(this.#stores.primary.everything);
+  }
+
+  #isLevel({ machine }: LogSimNode): boolean {
+    return machine?.applied().index === this.#stores.primary.last.index;
+  }
+
+  #judge(): void {
+    for (const client of this.#clients) client.finish();
+    // Who makes wrong states gives wrong answers.
+    if (this.#options.world === 'wrong-states') return;
+    this.#lost = checkHistory({
+      nodes: this.#nodes,
+      records: this.#stores.primary.everything,
+      history: this.#history,
+      acknowledged: this.#acknowledged,
+      never: this.#never,
+      losses: this.#hasLosses ? { isNoticed: this.#parted + this.#powerLosses + this.#wiped > 0 } : null,
+    });
+  }
+
+  // ------------------------------------------------------------------------------------------------- what nodes tell
+
+  #looksAt(node: LogSimNode): (() => boolean)[] {
+    const looks = this.#looks.get(node) ?? [];
+    this.#looks.set(node, looks);
+    return looks;
+  }
+
+  #published(node: LogSimNode): void {
+    const looks = this.#looksAt(node);
+    if (looks.length > 0)
+      this.#looks.set(
+        node,
+        looks.filter((look) => !look()),
+      );
+  }
+
+  /** A checker must not change what the code under test does: its alarm is kept, not thrown through it. */
+  #guarded(check: () => void): void {
+    try {
+      check();
+    } catch (error) {
+      this.#failed(error);
+    }
+  }
+
+  #failed(error: unknown): void {
+    if (this.#alarm !== null) return;
+    this.#alarm = error instanceof Error ? error : new Error(String(error));
+    this.#trace(() => `ALARM: ${this.#alarm?.message ?? ''}`);
+  }
+
+  #trace(line: () => string): void {
+    this.#options.trace?.(`${this.#scheduler.nowMs.toFixed(2).padStart(9)} ${line()}`);
+  }
+}
+
+/** Runs one seed. */
+export function simulateLog(options: LogSimulationOptions): Promise<LogSimulationResult> {
+  return new LogSimulation(options).run();
+}

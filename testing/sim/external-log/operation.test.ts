@@ -1,0 +1,185 @@
+import { expect, onTestFinished, test } from 'vitest';
+import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
+import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
+import { must } from '../../../lib/kernel/assert.ts';
+import { LOG_BEGINNING } from '../../../server/external-log/types.ts';
+import { encodeCommand } from '../../../server/state/codec.ts';
+import { REFERENCE } from '../machines.ts';
+import { SimNetwork } from '../network.ts';
+import { Random } from '../random.ts';
+import { Scheduler } from '../scheduler.ts';
+import { LogSimNode } from './log-sim-node.ts';
+import { Stores } from './stores.ts';
+
+const NEVER_MS = 1e9;
+const failed = (error: unknown): void => expect.unreachable(String(error));
+const bytes = encodeCommand({
+  level: 1,
+  actor: { keyId: 'k', name: 'k' },
+  requestId: 'r',
+  idempotency: null,
+  body: { type: 'put-namespace', namespace: 'app', description: null, owner: null },
+});
+
+/** Nodes on one log, on virtual time. The first one is the writer. */
+class World {
+  readonly #random = new Random(7);
+  readonly #scheduler = new Scheduler(this.#random.fork('order'));
+  readonly #network = this.newNetwork();
+  readonly stores = new Stores(this.#scheduler, this.#random.fork('stores'), failed);
+
+  newNetwork(): SimNetwork {
+    return new SimNetwork(this.#scheduler, this.#random.fork('network'));
+  }
+
+  async add(name: string, network = this.#network): Promise<LogSimNode> {
+    await this.stores.primary.create({ clusterId: 'c0c0c0c0', lineages: [{ id: '11110000', forkIndex: null }], level: 1 }, LOG_BEGINNING);
+    const node = new LogSimNode({
+      name,
+      network,
+      failed,
+      scheduler: this.#scheduler,
+      stores: this.stores,
+      random: this.#random,
+      kind: REFERENCE,
+      checkpoints: { walBytes: 1e9, aheadBytes: 1e9, restBytes: 0, intervalMs: 10_000 },
+      watcher: { applying: () => undefined, applied: () => undefined, point: () => undefined },
+      published: () => undefined,
+      parted: failed,
+      trace: () => undefined,
+    });
+    onTestFinished(() => node.close());
+    node.boot();
+    await this.pass(3_000);
+    return node;
+  }
+
+  pass(ms: number): Promise<void> {
+    return this.#scheduler.run(
+      this.#scheduler.nowMs + ms,
+      () => undefined,
+      () => false,
+    );
+  }
+
+  async status({ node }: LogSimNode): Promise<{
+    readonly verdict: ClusterStatus['cluster']['verdict'];
+    readonly canLose: number;
+    readonly reasons: readonly string[];
+    readonly nodes: readonly string[];
+  }> {
+    const [{ cluster, nodes }] = await Promise.all([must(node, 'the node runs').status(), this.pass(1_000)]);
+    return {
+      verdict: cluster.verdict,
+      canLose: cluster.canLose,
+      reasons: cluster.reasons.map(({ code }) => code),
+      nodes: nodes.map(({ id }) => id),
+    };
+  }
+
+  async write(through: LogSimNode): Promise<string> {
+    let outcome = 'pending';
+    const proposal = { bytes, deadlineMs: through.nowMs() + 4_000, forward: 'always', frees: false, forwarded: false } as const;
+    through.node?.propose(DEFAULT_GROUP, { ...proposal, settle: ({ kind }) => void (outcome = kind) });
+    await this.pass(5_000);
+    return outcome;
+  }
+}
+
+test('a crashed node degrades the cluster until its membership expires', async () => {
+  const world = new World();
+  const [one, two] = [await world.add('n1'), await world.add('n2')];
+  two.restart('kill', NEVER_MS);
+  await world.pass(100_000);
+  expect(await world.status(one)).toMatchObject({ verdict: 'degraded', nodes: ['n1', 'n2'] });
+  await world.pass(35_000);
+  expect(await world.status(one)).toMatchObject({ verdict: 'healthy', nodes: ['n1'] });
+});
+
+test('no membership expires right after a long outage of the store', async () => {
+  const world = new World();
+  const [one] = [await world.add('n1'), await world.add('n2', world.newNetwork())];
+  await world.pass(10_000);
+  world.stores.cut.add('n1').add('n2');
+  await world.pass(130_000);
+  world.stores.cut.delete('n1');
+  await world.pass(15_000);
+  expect((await world.status(one)).nodes).toEqual(['n1', 'n2']);
+});
+
+test('two nodes with one name both report it, and a restart is no duplicate', async () => {
+  const world = new World();
+  const one = await world.add('n1');
+  one.restart('kill', 10);
+  await world.pass(15_000);
+  expect((await world.status(one)).verdict).toBe('healthy');
+  const twin = await world.add('n1', world.newNetwork());
+  await world.pass(10_000);
+  for (const node of [one, twin]) expect(await world.status(node)).toMatchObject({ verdict: 'degraded', reasons: ['duplicate-node-name'] });
+  twin.restart('kill', NEVER_MS);
+  await world.pass(40_000);
+  expect((await world.status(one)).verdict).toBe('healthy');
+});
+
+test('another node takes over from a writer that alone has lost the store', async () => {
+  const world = new World();
+  const [one, two] = [await world.add('n1'), await world.add('n2')];
+  expect(one.node?.replica?.writes).toBe(true);
+  expect((await world.status(two)).canLose).toBe(1);
+  world.stores.cut.add('n1');
+  await world.pass(3_000);
+  expect(await world.status(two)).toMatchObject({ verdict: 'degraded', canLose: 0 });
+  expect(await world.write(two)).toBe('applied');
+});
+
+test('the verdict has a reason even if the store is lost while a silent peer is asked', async () => {
+  const world = new World();
+  const [one, two] = [await world.add('n1'), await world.add('n2')];
+  world.stores.cut.add('n1');
+  await world.pass(700 - (one.node?.replica?.contactMs() ?? 0));
+  two.pause();
+  const { verdict, reasons } = await world.status(one);
+  expect(reasons.includes('store-unreachable')).toBe(verdict === 'unavailable');
+});
+
+test('a node that applies nothing degrades the cluster and is not ready', async () => {
+  const world = new World();
+  const [one, two] = [await world.add('n1'), await world.add('n2')];
+  const failing = async (): Promise<unknown> => (await two.node?.health())?.filter(({ ok }) => !ok);
+  // These nodes compare their states every second, and hold entries back for that.
+  for (let second = 0; second < 20; second += 1) expect(await world.status(one)).toMatchObject({ verdict: 'healthy', canLose: 1 });
+  two.node?.labSet({ holdApply: true });
+  await world.write(one);
+  await world.pass(360_000);
+  for (const node of [one, two])
+    expect(await world.status(node)).toMatchObject({ verdict: 'degraded', canLose: 0, reasons: ['apply-stalled'] });
+  expect(await failing()).toMatchObject([{ name: 'applied', okForReads: true, detail: expect.stringContaining('for 6 min') as unknown }]);
+  two.node?.labSet({ holdApply: false });
+  await world.pass(100);
+  expect([(await world.status(one)).verdict, await failing()]).toEqual(['healthy', []]);
+});
+
+test('a writer with a full disk hands over to a node with space', async () => {
+  const world = new World();
+  const [one, two, three] = [await world.add('n1'), await world.add('n2'), await world.add('n3')];
+  one.isDiskFull = true;
+  two.isDiskFull = true;
+  await world.pass(3_000);
+  expect([three.node?.replica?.writes, await world.write(one)]).toEqual([true, 'applied']);
+});
+
+test('the cluster is unavailable while appends fail, although the store responds to reads', async () => {
+  const world = new World();
+  const [one, two] = [await world.add('n1'), await world.add('n2')];
+  const { primary } = world.stores;
+  const append = primary.append.bind(primary);
+  primary.append = () => Promise.resolve({ kind: 'unknown', detail: 'blocked' });
+  expect(await world.write(two)).not.toBe('applied');
+  for (const node of [one, two]) {
+    const { verdict, reasons } = await world.status(node);
+    expect([verdict, reasons.includes('store-refuses-writes')]).toEqual(['unavailable', true]);
+  }
+  primary.append = append;
+  expect(await world.write(two)).toBe('applied');
+  expect((await world.status(two)).verdict).toBe('healthy');
+});

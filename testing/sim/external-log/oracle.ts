@@ -1,0 +1,37 @@
+import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
+import { decodeRecord } from '../../../server/external-log/record.ts';
+import { LOG_BEGINNING, type LogIdentity, type LogRecord } from '../../../server/external-log/types.ts';
+import { REFERENCE } from '../machines.ts';
+
+/** Of the log of every simulated cluster. */
+export const IDENTITY: LogIdentity = { clusterId: 'c0c0c0c0', lineages: [{ id: '11110000', forkIndex: null }], level: 1 };
+
+/** The state that a log leads to, replayed from its beginning on as no node does it. */
+export class Oracle {
+  readonly #machine = REFERENCE.load(
+    REFERENCE.first({
+      identity: { group: DEFAULT_GROUP, clusterId: IDENTITY.clusterId, lineages: IDENTITY.lineages },
+      confState: { voters: [], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false },
+      members: [],
+      level: IDENTITY.level,
+      position: LOG_BEGINNING,
+    }),
+  );
+  /** The first one is part of the first state. */
+  #records = 1;
+  #hash: string | null = null;
+
+  /** @param records all that there ever were; from one call to the next they only grow */
+  hashOf(records: readonly LogRecord[]): string {
+    if (this.#hash !== null && records.length === this.#records) return this.#hash;
+    for (const record of records.slice(this.#records))
+      this.#machine.apply(
+        decodeRecord(record).entries.map((data, offset) => ({
+          entry: { type: 'normal', term: record.term, index: record.first + offset, data },
+        })),
+      );
+    this.#records = records.length;
+    this.#hash = this.#machine.hash();
+    return this.#hash;
+  }
+}

@@ -1,0 +1,121 @@
+/** The engine of one life of a simulated node, as the services above it see it: waiting and deadlines are on virtual time. */
+import {
+  type Engine,
+  type GroupView,
+  type ProposedCommand,
+  type ProposeOptions,
+  type ProposeOutcome,
+  type ReadIndexOutcome,
+  ReplicaUnavailableError,
+  type WaitOptions,
+  type WaitOutcome,
+} from '../../../server/engine/types.ts';
+import type { ConsensusNode } from '../../../server/replica/consensus-node.ts';
+import { encodeCommand } from '../../../server/state/codec.ts';
+import type { Query, QueryName, ReadAnswer, StateIdentity, StateReader } from '../../../server/state/types.ts';
+import type { SimNode } from '../sim-node.ts';
+
+/** Between two looks at how far a replica has come. */
+const LOOK_MS = 3;
+
+export class SimEngine implements Pick<
+  Engine,
+  'nodeId' | 'groups' | 'view' | 'identity' | 'propose' | 'readIndex' | 'waitApplied' | 'read' | 'scan' | 'termAt'
+> {
+  readonly #node: SimNode;
+  readonly #life: ConsensusNode;
+
+  /** @param life what runs on the node now: with it everything ends that was asked of this engine */
+  constructor(node: SimNode, life: ConsensusNode) {
+    this.#node = node;
+    this.#life = life;
+  }
+
+  /** The same, for what asks for a whole engine and needs no more than is here. */
+  get whole(): Engine {
+    return this as unknown as Engine;
+  }
+
+  /** Whether this life goes on. */
+  get alive(): boolean {
+    return this.#node.node === this.#life;
+  }
+
+  /** Takes something up as a thread of the process would; when that has ended, nobody does. */
+  #run(work: () => void, delayMs = 0): void {
+    if (this.alive) this.#node.run(work, delayMs);
+  }
+
+  get nodeId(): string {
+    return this.#node.name;
+  }
+
+  groups(): readonly string[] {
+    return this.#life.host?.groups() ?? [];
+  }
+
+  view(group: string): GroupView {
+    const { leader: _, ...view } = this.#life.view(group);
+    return { ...view, leader: null, stale: false };
+  }
+
+  identity(group: string): StateIdentity | null {
+    return this.#node.machine(group)?.identity ?? null;
+  }
+
+  propose(group: string, { actor, requestId, idempotency, body }: ProposedCommand, options: ProposeOptions): Promise<ProposeOutcome> {
+    const { condition, level } = this.view(group);
+    // A real gateway would ask a node that has a replica in service.
+    if (condition !== 'ok') return Promise.resolve({ kind: 'no-leader', waitedMs: 0 });
+    const bytes = encodeCommand({ level, actor, requestId, idempotency, body });
+    const { forward, frees, timeoutMs } = options;
+    return new Promise((resolve) => {
+      this.#run(() =>
+        this.#life.propose(group, {
+          bytes,
+          deadlineMs: this.#node.nowMs() + timeoutMs,
+          forward,
+          frees,
+          forwarded: false,
+          settle: resolve,
+        }),
+      );
+    });
+  }
+
+  readIndex(group: string, { timeoutMs }: WaitOptions): Promise<ReadIndexOutcome> {
+    return new Promise((resolve) => {
+      this.#run(() => this.#life.readIndex(group, { deadlineMs: this.#node.nowMs() + timeoutMs, settle: resolve }));
+    });
+  }
+
+  waitApplied(group: string, index: number, { timeoutMs }: WaitOptions): Promise<WaitOutcome> {
+    const deadlineMs = this.#node.nowMs() + timeoutMs;
+    return new Promise((resolve) => {
+      const look = (): void => {
+        if (this.view(group).appliedIndex >= index) resolve({ kind: 'applied' });
+        else if (this.#node.nowMs() >= deadlineMs) resolve({ kind: 'timeout' });
+        else this.#run(look, LOOK_MS);
+      };
+      look();
+    });
+  }
+
+  #reader(group: string): StateReader {
+    const machine = this.#node.machine(group);
+    if (machine === null) throw new ReplicaUnavailableError(this.view(group).condition);
+    return machine.reader();
+  }
+
+  read<N extends QueryName>(group: string, query: Query<N>): ReadAnswer<N> {
+    return this.#reader(group).read(query);
+  }
+
+  async scan<N extends QueryName>(group: string, query: Query<N>): Promise<ReadAnswer<N>> {
+    return this.read(group, query);
+  }
+
+  termAt(group: string, index: number): number | 'below-floor' | 'not-applied' {
+    return this.#reader(group).termAt(index);
+  }
+}

@@ -1,0 +1,293 @@
+/** One life of a pod: the real `confman run`, `confman agent` or `client.subscribe`, and the simulated program that it drives. */
+import { createClient } from '../../../lib/client/create-client.ts';
+import { isConfmanError } from '../../../lib/client/errors.ts';
+import type { Fetch } from '../../../lib/client/fetch.ts';
+import type { Snapshot } from '../../../lib/client/view/state.ts';
+import type { Resolved } from '../../../lib/contract/schemas/entries.ts';
+import { agent } from '../../../server/cli/commands/applications/agent/agent.ts';
+import type { ProgramOptions } from '../../../server/cli/commands/applications/run/program.ts';
+import { runProgram } from '../../../server/cli/commands/applications/run/run.ts';
+import type { Run } from '../../../server/cli/declaration.ts';
+import { TEST_ADMIN_SECRET } from '../../../server/engine/testing/test-cluster.ts';
+import type { Random } from '../random.ts';
+import { ENDPOINTS } from './cluster.ts';
+import type { Link, Network } from './network.ts';
+import { type Pod, Program, type ProgramListener, type Values } from './program.ts';
+import { asReleased } from './released.ts';
+import { KEYS, type Service, describe } from './scenario.ts';
+import { type Handler, type Headers, type Reply, collect } from './system/http.ts';
+import { Process, kernel } from './system/kernel.ts';
+import { type Child, containers } from './system/modules.ts';
+
+export type AcceptedReport = Readonly<Record<'namespace' | 'rollout', string>>;
+
+export interface InstanceListener extends ProgramListener {
+  /** A node has responded to its request for a permit, which was sent at `sentMs`. */
+  readonly onPermit: (program: Program, status: string, state: string, sentMs: number) => void;
+  /** It has reported that the values with which it was serving work. */
+  readonly onWorked: (program: Program, values: Values, digest: string) => void;
+  /** It reports that it works with the candidate of a rollout. */
+  readonly onAccepted: (program: Program, report: AcceptedReport) => void;
+  /** Its agent has responded to a read without a requirement. */
+  readonly onRead: (instance: Instance, reply: Reply, values: Values) => void;
+}
+
+const ALL_KEYS = [...new Set(Object.values(KEYS).flat())].toSorted();
+/** Pause before an application behind an agent is started again. */
+const RESTART_MS = 8000;
+const CRASH = new Error('the values do not work');
+
+/** Keeps the known keys, in one order. */
+function valuesOf(valueOf: (key: string) => string | undefined): Values {
+  return Object.fromEntries(ALL_KEYS.flatMap((key) => [valueOf(key) ?? []].flat().map((value) => [key, value])));
+}
+
+/** As the guides ask, it covers the time until a reload takes effect, and without a health check the start and an early crash. */
+export function minUptimeMs({ checked, reloadMs, startMs }: Service): number {
+  return checked ? reloadMs + 2000 : startMs + 4000;
+}
+
+export class Instance implements Link {
+  readonly process: Process;
+  readonly program: Program;
+  cutUntilMs = 0;
+  readonly #service: Service;
+  readonly #listener: InstanceListener;
+  readonly #fetch: Fetch;
+  readonly #endpoints: readonly string[];
+  readonly #interrupted = new AbortController();
+  readonly #onExit: () => void;
+  #agent: Handler | null = null;
+  /** What the application has last read from its agent. */
+  #fetched: Values | null = null;
+
+  constructor(pod: Pod, random: Random, network: Network, listener: InstanceListener, onExit: () => void) {
+    this.process = new Process(random, pod.disk);
+    this.program = new Program(pod, listener);
+    this.#service = pod.service;
+    this.#listener = listener;
+    this.#onExit = onExit;
+    this.#endpoints = random.shuffle(ENDPOINTS);
+    this.#fetch = this.#watched(network.fetchOf(this));
+    containers.set(this.process, {
+      fetch: this.#fetch,
+      check: () => this.program.check(),
+      spawn: (options) => this.#spawn(options),
+      listen: (handler) => {
+        this.#agent = handler;
+        void this.#poll();
+      },
+    });
+    this.#inside(0, () => {
+      this.#main().then(
+        (status) => this.#exit(`exits with ${status}`),
+        (error: unknown) => kernel().fail(error),
+      );
+    });
+  }
+
+  terminate(): void {
+    if (this.program.isLeaving) return;
+    this.#log('gets SIGTERM');
+    [this.program.isLeaving, this.program.pod.leftMs] = [true, kernel().nowMs];
+    this.#inside(0, () => {
+      this.#interrupted.abort('SIGTERM');
+      for (const listener of this.process.signals.get('SIGTERM') ?? []) listener('SIGTERM');
+    });
+    kernel().after(30_000, kernel().world, () => this.kill());
+  }
+
+  kill(): void {
+    if (!this.process.alive) return;
+    this.program.pod.troubleMs = kernel().nowMs;
+    this.#exit('is killed');
+  }
+
+  /** What a liveness probe does. Behind an agent, it restarts only the application. */
+  endProgram(signal: 'SIGTERM' | 'SIGKILL'): void {
+    this.#log('fails its liveness probe');
+    if (this.#service.driver === 'agent') this.#restartApplication();
+    else if (signal === 'SIGTERM') this.terminate();
+    else this.kill();
+  }
+
+  /** Sends a request to its agent. */
+  ask(method: string, path: string, headers: Headers, onReply: (reply: Reply) => void): void {
+    const handler = this.#agent;
+    const request = { method, url: `/api/v1/namespaces/${this.#service.namespace}${path}`, headers: { ...headers, host: 'localhost' } };
+    if (handler !== null) this.#inside(1, () => void collect(handler, request).then(onReply));
+  }
+
+  #inside(ms: number, run: () => void): void {
+    kernel().after(ms, this.process, run);
+  }
+
+  #log(text: string): void {
+    kernel().log(this.program.pod.name, text);
+  }
+
+  #exit(how: string): void {
+    if (!this.process.alive) return;
+    this.#log(how);
+    this.program.isLeaving = true;
+    this.program.stop();
+    this.process.end();
+    this.#onExit();
+  }
+
+  /** Shows the checks its reports, and what the cluster says about permits. */
+  #watched(fetch: Fetch): Fetch {
+    let logged = '';
+    return async (url, init) => {
+      const sentMs = kernel().nowMs;
+      const served = this.program.isServing ? this.program.values : null;
+      if (url.endsWith('/permits') && init.body?.includes('"stopped"') === true) this.program.hasReportedExit = true;
+      if (url.endsWith('/readers') && init.body?.includes('"accepted"') === true)
+        this.#listener.onAccepted(this.program, JSON.parse(init.body) as AcceptedReport);
+      const answer = await fetch(url, init);
+      if (!url.endsWith('/permits') || answer.status !== 200) return answer;
+      const text = await answer.text();
+      const { state } = JSON.parse(text) as { readonly state: string };
+      const { status, values } = JSON.parse(init.body ?? '') as { readonly status: string; readonly values: string };
+      const line = `permit: ${status} ${values} -> ${state}`;
+      if (line !== logged) this.#log(line);
+      logged = line;
+      this.#listener.onPermit(this.program, status, state, sentMs);
+      if (served !== null && (status === 'healthy' || status === 'proven')) this.#listener.onWorked(this.program, served, values);
+      return { ...answer, text: async () => text };
+    };
+  }
+
+  async #main(): Promise<number> {
+    const { driver } = this.#service;
+    if (driver === 'run') return runProgram(this.#command(), ['server']).catch((error: unknown) => this.#failedStart(error));
+    return driver === 'agent' ? agent(this.#command(), []).catch((error: unknown) => this.#failedStart(error)) : this.#subscribe();
+  }
+
+  /** Only a shutdown may keep a command from starting. */
+  #failedStart(error: unknown): number {
+    if (!this.program.isLeaving) throw error;
+    return 1;
+  }
+
+  #command(): Run {
+    const { name, namespace, checked, fallback, ignores, startupTimeoutMs } = this.#service;
+    const options = {
+      namespace: [namespace],
+      name: this.program.pod.name,
+      service: name,
+      fallback,
+      minUptime: `${minUptimeMs(this.#service)}ms`,
+      only: ignores === null ? undefined : ALL_KEYS.filter((key) => key !== ignores),
+      healthHttp: checked ? 'http://program.invalid/health' : undefined,
+      startupTimeout: startupTimeoutMs === null ? undefined : `${startupTimeoutMs}ms`,
+    };
+    const output = { isTerminal: false, columns: 80, write: async (text: string | Uint8Array) => this.#log(String(text).trim()) };
+    const stdin = { isTerminal: false, readAll: async () => new Uint8Array(), readLine: async () => null };
+    const streams = { stdin, stdout: output, stderr: output };
+    return {
+      io: { env: { XDG_STATE_HOME: '/state' }, cwd: '/', programs: '/', interrupted: this.#interrupted.signal, ...streams },
+      flags: { endpoint: this.#endpoints.join(), key: TEST_ADMIN_SECRET },
+      kind: 'text',
+      options,
+      explicit: () => true,
+    };
+  }
+
+  /** The program of `run`. */
+  #spawn({ env, onEnd }: ProgramOptions): Child {
+    const { program } = this;
+    let end: ProgramOptions['onEnd'] = () => undefined;
+    const gone = new Promise<void>((resolve) => {
+      end = (status, by) => {
+        end = () => undefined;
+        this.#inside(20, () => resolve(onEnd(status, by)));
+      };
+    });
+    program.start(
+      valuesOf((key) => env[key.toUpperCase()]),
+      () => end(1, null),
+    );
+    const signal = (name: NodeJS.Signals): void => {
+      if (program.isLeaving) program.stop();
+      else if (!program.isStopped) program.interrupt();
+      end(143, name);
+    };
+    return { signal, gone };
+  }
+
+  /** The application behind an agent has a watcher that reads its values, and reloads or restarts it a while later. */
+  async #poll(): Promise<void> {
+    const { pollMs, reloadMs } = this.#service;
+    for (let etag = '"none"'; ; await kernel().sleep(pollMs)) {
+      const headers = { 'if-none-match': etag, ...(pollMs === 0 ? { prefer: 'wait=55' } : {}) };
+      const reply = await new Promise<Reply>((resolve) => this.ask('GET', '/resolved?format=entries', headers, resolve));
+      if (reply.status !== 200 && reply.status !== 304) await kernel().sleep(1000);
+      if (reply.status !== 200) continue;
+      const { entries } = JSON.parse(reply.body.toString()) as Resolved;
+      const values = valuesOf((key) => entries.find((entry) => entry.key === key)?.value ?? undefined);
+      etag = reply.headers['etag'] ?? '';
+      this.#listener.onRead(this, reply, values);
+      if (describe(values) === describe(this.#fetched ?? {})) continue;
+      this.#inside(this.#fetched === null ? 0 : reloadMs, () => this.#switchTo(values, () => this.#afterCrash()));
+      this.#fetched = values;
+    }
+  }
+
+  #afterCrash(): void {
+    this.#inside(RESTART_MS, () => void (this.program.isStopped && this.#restartApplication()));
+  }
+
+  #restartApplication(): void {
+    const { program } = this;
+    if (program.isLeaving || program.values === null) return;
+    program.stop();
+    program.start(program.values, () => this.#afterCrash());
+  }
+
+  #switchTo(values: Values, onCrash: () => void): void {
+    const { program } = this;
+    if (program.isLeaving) return;
+    if (!program.isStopped && !this.#service.restarts) return program.reload(values);
+    if (!program.isStopped) program.interrupt();
+    program.start(values, onCrash);
+  }
+
+  /** A program with the client library. `apply` returns once it has started with the values, and throws if they crash it at once. */
+  async #subscribe(): Promise<number> {
+    const { program } = this;
+    const { name, namespace, driver, fallback, startMs, restarts, startupTimeoutMs } = this.#service;
+    const fetch = driver === 'released' ? asReleased(this.#fetch) : this.#fetch;
+    const headers = { 'x-confman-client': program.pod.name };
+    const client = createClient({ endpoints: this.#endpoints, key: TEST_ADMIN_SECRET, fetch, headers });
+    const { signal } = this.#interrupted;
+    const apply = async ({ entries }: Snapshot): Promise<void> => {
+      const values = valuesOf((key) => entries.get(key)?.value);
+      if (!program.isStopped && describe(values) === describe(program.values ?? {})) return;
+      const takesMs = restarts || program.isStopped ? startMs : 0;
+      this.#switchTo(values, () => undefined);
+      await kernel().sleep(takesMs + 1);
+      if (program.isStopped && !program.isLeaving) throw CRASH;
+    };
+    const healthy = async (): Promise<boolean> => {
+      // A check that begins in the same turn as the next `apply` is discarded, so it must not count as seen.
+      await Promise.resolve();
+      const result = program.check();
+      return result === 'hangs' ? new Promise(() => undefined) : result === 200;
+    };
+    const options = { service: name, apply, healthy, fallback, startupTimeoutMs: startupTimeoutMs ?? undefined };
+    const ended = new Promise<null>((resolve) => signal.addEventListener('abort', () => resolve(null)));
+    const view = await Promise.race([ended, client.subscribe(namespace, options)]).catch((error: unknown) => {
+      if (error !== CRASH && !(isConfmanError(error) && error.retryable)) throw error;
+      return null;
+    });
+    if (view === null) return 1;
+    await ended;
+    await view.leave();
+    view.close();
+    program.stop();
+    // Node.js exits once its last requests have ended.
+    await kernel().sleep(3000);
+    return 0;
+  }
+}

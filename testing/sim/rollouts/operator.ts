@@ -1,0 +1,62 @@
+/** What users do, through the real client. */
+import { type ConfmanClient, createClient } from '../../../lib/client/create-client.ts';
+import { isConfmanError } from '../../../lib/client/errors.ts';
+import type { RolloutAction } from '../../../lib/contract/rollouts.ts';
+import { TEST_ADMIN_SECRET } from '../../../server/engine/testing/test-cluster.ts';
+import { ENDPOINTS } from './cluster.ts';
+import type { Rollout } from './history.ts';
+import type { Network } from './network.ts';
+import { type Change, FIRST_VALUE, KEYS, SOURCE, type Scenario, namespacesOf } from './scenario.ts';
+import { kernel } from './system/kernel.ts';
+
+export class Operator {
+  readonly client: ConfmanClient;
+
+  constructor(network: Network) {
+    const fetch = network.fetchOf({ process: kernel().world, cutUntilMs: 0 });
+    this.client = createClient({ endpoints: ENDPOINTS, key: TEST_ADMIN_SECRET, fetch });
+  }
+
+  get token(): string {
+    return this.client.session.export().token;
+  }
+
+  async prepare(scenario: Scenario): Promise<void> {
+    const { plan, inherits } = scenario;
+    const namespaces = namespacesOf(scenario);
+    for (const namespace of namespaces) {
+      for (const key of KEYS[namespace] ?? []) await this.client.config.put(namespace, key, { value: FIRST_VALUE });
+      const links = namespace === SOURCE ? { sharedWith: ['shop', 'jobs'] } : inherits ? { inherits: [SOURCE] } : {};
+      const paceWrites = scenario.paceWrites && namespace !== scenario.unpaced;
+      await this.client.policies.put(namespace, { rollout: { ...plan, stages: [...plan.stages], paceWrites }, ...links });
+    }
+  }
+
+  async change({ type, namespace, key, value }: Omit<Change, 'harm'>): Promise<void> {
+    const { config, changeRequests } = this.client;
+    await this.#attempt(async () => {
+      if (type === 'write') return config.put(namespace, key, { value });
+      const { data } = await changeRequests.create(namespace, { title: value, operations: [{ op: 'put', key, value }] });
+      return changeRequests.publish(data, { iteration: 1, rollout: {} });
+    });
+  }
+
+  async control({ namespace, number, head: { id } }: Rollout, action: RolloutAction, immediate = false): Promise<void> {
+    const body = { id, action, immediate: immediate || undefined };
+    await this.#attempt(async () => this.client.changeRequests.controlRollout({ namespace, number }, body));
+  }
+
+  async release(namespace: string): Promise<void> {
+    await this.#attempt(async () => this.client.restarts.release(namespace));
+  }
+
+  /** A call may be refused, or get lost. The checks go by the replicated state. */
+  async #attempt(call: () => Promise<unknown>): Promise<void> {
+    try {
+      await call();
+    } catch (error) {
+      if (!isConfmanError(error)) throw error;
+      kernel().log('operator', `${error.code}: ${error.message}`);
+    }
+  }
+}

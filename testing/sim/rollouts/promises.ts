@@ -1,0 +1,337 @@
+/** Checks the promises about programs whenever one of them, or the replicated state, changes. The guide lists the same conditions. */
+import { unavailableLimit } from '../../../lib/contract/instances.ts';
+import { HEALTH_FAILURES_MAX, REPORT_MS, type RolloutCause, SILENT_MS, planMs } from '../../../lib/contract/rollouts.ts';
+import type { HoldRow } from '../../../server/state/types.ts';
+import type { Cluster } from './cluster.ts';
+import type { Deployment } from './deployment.ts';
+import type { History, Rollout } from './history.ts';
+import type { AcceptedReport } from './instance.ts';
+import type { Network } from './network.ts';
+import { type Pod, type Program, type Values, reactionMs } from './program.ts';
+import { type Harm, SOURCE, type Scenario, type Service, describe } from './scenario.ts';
+import { kernel } from './system/kernel.ts';
+
+export interface Fleet {
+  readonly scenario: Scenario;
+  readonly cluster: Cluster;
+  readonly network: Network;
+  readonly history: History;
+  readonly deployments: readonly Deployment[];
+}
+
+/** Time that a report needs to reach the coordinator, and a permit to reach its instance. */
+const TRANSIT_MS = 1000;
+/** Time that the checks need to call a program failing: the last one that passes, and three that do not. */
+const VERDICT_MS = (HEALTH_FAILURES_MAX + 1) * REPORT_MS + TRANSIT_MS;
+/** Time until the next check, and its timeout. */
+const HANG_MS = 2 * REPORT_MS;
+/** Loss that can make 30 s of silence, with the pause before a report and the 10 s for which a client awaits a lost one. */
+const LOSS_MS = SILENT_MS - REPORT_MS - 10_000;
+/** Time for which a new leader has to wait for the holders of permits. */
+const RENEWAL_MS = 10_000;
+/** Longest time for which an instance waits for a cluster that it cannot reach. */
+const PATIENCE_MS = 120_000;
+
+const lagMs = (service: Service): number => reactionMs(service) + TRANSIT_MS;
+const includes = (values: Values, part: Values): boolean => Object.entries(part).every(([key, value]) => values[key] === value);
+const namesOf = (programs: readonly Program[]): string => programs.map(({ pod }) => pod.name).join(', ');
+
+/** What is remembered about one program. */
+interface Past {
+  /** The values that it has had, and when each was replaced. */
+  readonly ran: { readonly values: Values; readonly untilMs: number }[];
+  /** The published values that it lacked, each time that it was told that it is held back. */
+  readonly held: { readonly values: Values; readonly atMs: number }[];
+  /** What it ran before its present candidates, and what it got with the first of them. */
+  before: { readonly values: Values; readonly next: Values; readonly atMs: number } | null;
+  /** When it last got a permit that it had waited for. */
+  grantedMs: number;
+  /** When it sent the latest request about a permit that got a response. */
+  heardMs: number;
+}
+
+export class Promises {
+  /** When an operator last made instances switch without permits, and last released holds. */
+  forcedMs = -Infinity;
+  releasedMs = -Infinity;
+  readonly #fleet: Fleet;
+  readonly #harms = new Map<string, Harm>();
+  readonly #pasts = new WeakMap<Program, Past>();
+  /** The serving programs that each bad candidate has reached. */
+  readonly #reached = new Map<string, Set<Program>>();
+  /** Candidates that failed too late for their first stage. */
+  readonly #late = new Set<string>();
+  /** The digests of the values with which a serving program has passed its checks, by service and values. */
+  readonly #worked = new Map<string, string>();
+  readonly #heldDigests = new Set<string>();
+  /** Pods whose latest values are other published ones than they ran before their candidate. */
+  readonly #untried = new Set<Pod>();
+
+  constructor(fleet: Fleet, { steps }: Scenario) {
+    this.#fleet = fleet;
+    for (const { action } of steps) if ('harm' in action && action.harm !== null) this.#harms.set(action.value, action.harm);
+  }
+
+  harmOf({ service, number }: Pick<Pod, 'service' | 'number'>, values: Values): Harm | null {
+    const harms = Object.entries(values).flatMap(([key, value]) => (key === service.ignores ? [] : (this.#harms.get(value) ?? [])));
+    const own = harms.filter((harm) => harm.service === service.name && (harm.pod ?? number) === number);
+    return own.toSorted((a, b) => a.afterMs - b.afterMs)[0] ?? null;
+  }
+
+  /** No serving instance is stopped while `maxUnavailable` others are down. */
+  onInterrupt(program: Program): void {
+    const { cluster, network, scenario } = this.#fleet;
+    const { service, name } = program.pod;
+    const { nowMs } = kernel();
+    const decidedMs = nowMs - lagMs(service);
+    if (network.hadOutage(decidedMs - PATIENCE_MS) || this.forcedMs > decidedMs - SILENT_MS) return;
+    // Released clients take no permits, so only their stages are paced.
+    if (service.driver === 'released' && (scenario.steps.some(({ action }) => action.type === 'write') || this.#hasEndedRollout())) return;
+    const deployment = this.#deploymentOf(service);
+    const isKnown = ({ seenDownMs }: Program): boolean =>
+      service.driver !== 'released' && seenDownMs + TRANSIT_MS <= decidedMs && !network.wasDisturbed(decidedMs);
+    // A new leader learns of a permit only from its holder.
+    const isUnheard = (other: Program): boolean =>
+      nowMs >= cluster.electedMs + RENEWAL_MS &&
+      this.#pastOf(other).heardMs < cluster.electedMs &&
+      (deployment.instanceOf(other.pod)?.cutUntilMs ?? 0) > cluster.electedMs;
+    const others = deployment.programs.filter((other) => other !== program && !other.hasReportedExit && !isUnheard(other));
+    const down = others.filter((other) => !other.isServing && (other.isInterrupted || isKnown(other)));
+    // For an instance that has run the held values, they are no new write, so their release is part of an immediate rollback.
+    const isForcedRelease = this.forcedMs > -Infinity && this.releasedMs > decidedMs - SILENT_MS;
+    if (isForcedRelease && [program, ...down].some((one) => this.#hasRunBadWrite(one))) return;
+    if (down.length >= unavailableLimit(scenario.plan.maxUnavailable, this.#sizeSince(service, decidedMs - SILENT_MS)))
+      kernel().fail(`availability: ${name} is stopped while these are down: ${namesOf(down)}`);
+  }
+
+  onPermit(program: Program, status: string, state: string, sentMs: number): void {
+    const { history, network } = this.#fleet;
+    const { namespace, ignores } = program.pod.service;
+    const published = history.published(namespace);
+    this.#pastOf(program).heardMs = sentMs;
+    if (state === 'granted' && status !== 'switching') this.#pastOf(program).grantedMs = kernel().nowMs;
+    // Otherwise the request may be about other values.
+    const isCurrent = describe(published) === describe(history.published(namespace, sentMs - TRANSIT_MS)) && !network.wasDisturbed(sentMs);
+    if (state !== 'held' || !isCurrent) return;
+    const values = Object.fromEntries(Object.entries(published).filter(([key, one]) => key !== ignores && program.values?.[key] !== one));
+    const harm = this.harmOf({ service: program.pod.service, number: 0 }, values);
+    // Any healthy instance ends the hold of a rollback, and values that fail late let one be healthy first.
+    if (harm?.afterMs !== 0 && history.holds.some(({ kind }) => kind === 'rollback')) return;
+    if (harm !== null) this.#pastOf(program).held.push({ values, atMs: sentMs });
+  }
+
+  onWorked({ pod }: Program, values: Values, digest: string): void {
+    this.#worked.set(`${pod.service.name} ${describe(values)}`, digest);
+  }
+
+  /** A bake counts only the time in which the program has the candidate. */
+  onAccepted({ pod, values, takenMs }: Program, report: AcceptedReport): void {
+    const rollout = this.#fleet.history.active.find(({ namespace, head }) => namespace === report.namespace && head.id === report.rollout);
+    if (rollout === undefined || values?.[rollout.key] === rollout.value || takenMs === kernel().nowMs) return;
+    kernel().fail(`bake: ${pod.name} reports that ${rollout.value} works, and has ${describe(values ?? {})}`);
+  }
+
+  onValues(program: Program, values: Values): void {
+    this.#pastOf(program).ran.push({ values: program.values ?? {}, untilMs: kernel().nowMs });
+    this.#checkHeld(program, values);
+    this.#checkReturn(program, values);
+    for (const [key, value] of this.#candidatesIn(program, values)) this.#checkShare(program, key, value);
+  }
+
+  /** A good value is never blamed, a bad one never published, and a pause has a true cause. */
+  onRollout(rollout: Rollout): void {
+    const { value, head, selectedMs } = rollout;
+    const { code, text = '' } = head.cause ?? {};
+    const tested = this.#tested(value);
+    if (head.state === 'published' && tested.length > 0) kernel().fail(`containment: ${value} is published, and broke ${namesOf(tested)}`);
+    if (head.state === 'published') this.#checkTested(rollout);
+    const pods = this.#podsIn(text);
+    if (head.state === 'paused' && !this.#isTrue(code, pods)) kernel().fail(`cause: ${value} is paused, and this is not so: ${text}`);
+    if (head.state !== 'rolled-back' || (code !== 'rejected' && code !== 'silent' && code !== 'timeout')) return;
+    if (code === 'silent' && this.#fleet.network.hadOutage(kernel().nowMs - SILENT_MS, LOSS_MS)) return;
+    if (code === 'timeout' && pods.some((pod) => this.#wasDelayed(pod, selectedMs.get(pod.name) ?? 0))) return;
+    // The successor of a silent process has the same name, and may have been selected meanwhile.
+    const sinceMs = /sent no report|stopped reporting/.test(text) ? rollout.firstSelectedMs : selectedMs;
+    if (!pods.some((pod) => this.#isSuspect(pod, sinceMs.get(pod.name) ?? 0) || this.harmOf(pod, { [rollout.key]: value }) !== null))
+      kernel().fail(`blame: ${value} does no harm there, and is rolled back: ${text}`);
+  }
+
+  /** A hold names an instance that has failed. */
+  onHold({ name, kind, cause, values }: HoldRow): void {
+    this.#heldDigests.add(values);
+    const [pod] = this.#podsIn(name);
+    const sinceMs = kernel().nowMs - SILENT_MS - VERDICT_MS;
+    if (pod === undefined || pod.isIll || this.#isSuspect(pod, sinceMs)) return;
+    if (this.#deploymentOf(pod.service).instanceOf(pod)?.program.isHarmed === true) return;
+    // A supervisor may be reacting to values that have never worked, but not to the last known good ones.
+    if ((kind === 'rollback' && !this.#untried.has(pod)) || pod.leftMs < sinceMs)
+      kernel().fail(`blame: a hold says "${name} ${cause}", which nothing has harmed`);
+  }
+
+  /** The scenarios' timeout has no room for two further restarts, or for lost requests. A permit has to follow a loss within 30 s. */
+  #wasDelayed(pod: Pod, selectedMs: number): boolean {
+    const program = this.#deploymentOf(pod.service).instanceOf(pod)?.program;
+    if (program === undefined) return false;
+    const { grantedMs, ran } = this.#pastOf(program);
+    if (ran.filter((one) => one.untilMs > selectedMs).length > 2) return true;
+    const untilMs = grantedMs > selectedMs ? grantedMs : kernel().nowMs;
+    return untilMs - selectedMs > REPORT_MS && this.#fleet.network.hadLoss(Math.max(selectedMs, untilMs - SILENT_MS));
+  }
+
+  #hasRunBadWrite(program: Program): boolean {
+    const isBadWrite = ([key, value]: [string, string]): boolean =>
+      this.#harms.has(value) && this.#candidatesIn(program, { [key]: value }).length === 0;
+    return this.#pastOf(program).ran.some(({ values }) => Object.entries(values).some(isBadWrite));
+  }
+
+  /** An instance that has failed with a write tries each later write as its fix, until it is known to serve again. */
+  #triesFix(program: Program): boolean {
+    const isWritten = this.#fleet.history.changedMs(program.pod.service.namespace) > program.takenMs;
+    return isWritten && (program.isHarmed || !program.wasServing) && this.#hasRunBadWrite(program);
+  }
+
+  /** Every service with a serving instance has tested a published value. */
+  #checkTested({ namespace, key, value, selectedMs }: Rollout): void {
+    const { deployments, network } = this.#fleet;
+    const sinceMs = kernel().nowMs - REPORT_MS;
+    for (const { service, programs, allPods } of deployments) {
+      const isReached =
+        (namespace === SOURCE || namespace === service.namespace) && key !== service.ignores && service.driver !== 'released';
+      if (!isReached || network.wasDisturbed(sinceMs) || allPods.some(({ name }) => selectedMs.has(name))) continue;
+      if (programs.some(({ isServing, passingMs }) => isServing && passingMs < sinceMs))
+        kernel().fail(`containment: ${value} is published, and ${service.name} has not tested it`);
+    }
+  }
+
+  /** Whether the cause of a pause holds for the pods that it names. */
+  #isTrue(cause: RolloutCause | undefined, pods: readonly Pod[]): boolean {
+    const { history, deployments, network } = this.#fleet;
+    const sinceMs = kernel().nowMs - SILENT_MS - REPORT_MS;
+    if (cause === 'left') return pods.length > 0 && pods.every(({ leftMs, troubleMs }) => Math.max(leftMs, troubleMs) > -Infinity);
+    if (cause === 'not-allowed') return history.holdsMs >= sinceMs;
+    if (cause === 'unaffected') return deployments.some(({ service }) => service.ignores !== null);
+    if (cause === 'unhealthy')
+      return network.hadOutage(sinceMs) || pods.some((pod) => this.#deploymentOf(pod.service).wasDown(pod, sinceMs));
+    return true;
+  }
+
+  /** Whether Confman cannot tell what has happened to a pod from the effect of the values that it got at `sinceMs`. */
+  #isSuspect({ troubleMs, leftMs, service }: Pod, sinceMs: number): boolean {
+    const { network } = this.#fleet;
+    const hasLeftUnheard = leftMs >= sinceMs - VERDICT_MS && network.wasDisturbed(leftMs, leftMs + REPORT_MS);
+    // A released client says nothing about its health before a candidate, and reports neither a failure nor a shutdown.
+    const isUnknown =
+      service.driver === 'released' && (troubleMs > -Infinity || Math.abs(leftMs - sinceMs) < TRANSIT_MS || network.wasDisturbed(sinceMs));
+    return troubleMs >= sinceMs - VERDICT_MS || hasLeftUnheard || isUnknown || network.hadOutage(sinceMs);
+  }
+
+  /** A held instance gets the held values only by a release or a fix. */
+  #checkHeld(program: Program, values: Values): void {
+    const { name, service } = program.pod;
+    if (this.#fleet.network.hadOutage(kernel().nowMs - lagMs(service) - PATIENCE_MS)) return;
+    const { held: all, before } = this.#pastOf(program);
+    // One that fails with a candidate has nothing else to return to.
+    if (program.isHarmed && before !== null && describe(before.values) === describe(values)) return;
+    // Other values that have worked are a fix, even if they fail later.
+    const digest = this.#worked.get(`${service.name} ${describe(values)}`);
+    if (digest !== undefined && !this.#heldDigests.has(digest)) return;
+    const held = all.find(
+      (one) => one.atMs > this.releasedMs + TRANSIT_MS && includes(values, one.values) && !includes(program.values ?? {}, one.values),
+    );
+    if (held !== undefined && !this.#triesFix(program))
+      kernel().fail(`hold: ${name} was held back from ${describe(held.values)}, and gets that without a release`);
+  }
+
+  /** A rejection returns an instance to what it ran before, apart from the writes that have reached it since. */
+  #checkReturn(program: Program, values: Values): void {
+    const { history } = this.#fleet;
+    const { name, service } = program.pod;
+    const past = this.#pastOf(program);
+    const { before } = past;
+    const running = program.values ?? {};
+    if (this.#candidatesIn(program, values).length > 0) {
+      // One that falls ill before it is held back takes the published values without waiting.
+      if (program.pod.isIll && past.held.every(({ atMs }) => atMs <= this.releasedMs)) return;
+      const hasWorked = program.isServing && this.#worked.has(`${service.name} ${describe(running)}`);
+      // A write that has passed its check beneath one candidate is what the program ran before the next.
+      if (before === null || this.#candidatesIn(program, running).length === 0 || (hasWorked && this.#harmsAll(service, running)))
+        past.before = { values: running, next: values, atMs: kernel().nowMs - lagMs(service) };
+      return;
+    }
+    past.before = null;
+    if (before !== null && describe(before.values) !== describe(values)) this.#untried.add(program.pod);
+    else this.#untried.delete(program.pod);
+    // A released client takes every write without waiting.
+    if (service.driver === 'released' || this.#triesFix(program)) return;
+    if (before === null || !program.isHarmed || this.#candidatesIn(program, running).length === 0) return;
+    // One that has waited for its permit follows a rollback, and has not rejected anything.
+    if (past.grantedMs > program.takenMs || this.harmOf(program.pod, before.values) !== null) return;
+    const isSkipped = ([key, value]: [string, string]): boolean =>
+      value !== before.values[key] &&
+      before.next[key] !== before.values[key] &&
+      history.publishedMs(service.namespace, key, value) < before.atMs;
+    if (this.harmOf(program.pod, Object.fromEntries(Object.entries(values).filter(isSkipped))) !== null)
+      kernel().fail(`return: ${name} ran ${describe(before.values)} before its candidate, and returns to ${describe(values)}`);
+  }
+
+  /** A value that fails in the first stage reaches at most that stage's share. */
+  #checkShare(program: Program, key: string, value: string): void {
+    const { scenario, history } = this.#fleet;
+    const { service } = program.pod;
+    if (!program.wasServing || program.isHarmed || program.values?.[key] === value || !this.#harmsAll(service, { [key]: value })) return;
+    this.#reached.set(value, (this.#reached.get(value) ?? new Set()).add(program));
+    const rollout = [...history.rollouts.values()].find((one) => one.value === value);
+    const size = this.#sizeSince(service, Math.min(...(rollout?.selectedMs.values() ?? [])) - SILENT_MS);
+    const tested = this.#tested(value);
+    const endMs = rollout?.firstStageEndMs ?? Infinity;
+    const hasBaked = ({ name }: Pod): boolean => endMs - (rollout?.selectedMs.get(name) ?? Infinity) >= planMs(scenario.plan.bake);
+    if (tested.some(({ hungMs, pod }) => hungMs <= endMs && hungMs > endMs - HANG_MS && hasBaked(pod))) this.#late.add(value);
+    if (this.#late.has(value) || (endMs < Infinity && this.#sharesName(service))) return;
+    if (tested.length > Math.ceil(((scenario.plan.stages[0] ?? 0) * size) / 100))
+      kernel().fail(`containment: ${value} has reached ${namesOf(tested)} of ${size} instances`);
+  }
+
+  /** Those that a bad candidate has reached, without those that were shut down before a check could fail. */
+  #tested(value: string): readonly Program[] {
+    return [...(this.#reached.get(value) ?? [])].filter((program) => !program.isLeaving || program.failedChecksWith.has(value));
+  }
+
+  #candidatesIn({ pod }: Program, values: Values): readonly [string, string][] {
+    return Object.entries(values).filter(([key, value]) => this.#fleet.history.publishedMs(pod.service.namespace, key, value) === Infinity);
+  }
+
+  #hasEndedRollout(): boolean {
+    const { history } = this.#fleet;
+    return history.rollouts.size > 1 || history.active.length === 0;
+  }
+
+  #harmsAll(service: Service, values: Values): boolean {
+    return this.harmOf({ service, number: 0 }, values) !== null;
+  }
+
+  /** Whether another program may pass the first stage in the place of a service. */
+  #sharesName(service: Service): boolean {
+    return service.driver === 'released' && this.#fleet.scenario.services.some((other) => other !== service && other.driver === 'released');
+  }
+
+  /** Released clients name no service, so they count as one. */
+  #sizeSince(service: Service, sinceMs: number): number {
+    const isSame = (other: Service): boolean => other === service || (other.driver === 'released' && service.driver === 'released');
+    return this.#fleet.deployments.reduce((sum, one) => sum + (isSame(one.service) ? one.podsSince(sinceMs).length : 0), 0);
+  }
+
+  #podsIn(text: string): readonly Pod[] {
+    const words = text.split(/[^\w-]/);
+    return this.#fleet.deployments.flatMap(({ allPods }) => allPods).filter(({ name }) => words.includes(name));
+  }
+
+  #deploymentOf(service: Service): Deployment {
+    return this.#fleet.deployments.find((one) => one.service === service) as Deployment;
+  }
+
+  #pastOf(program: Program): Past {
+    const past = this.#pasts.get(program) ?? { ran: [], held: [], before: null, grantedMs: -Infinity, heardMs: 0 };
+    this.#pasts.set(program, past);
+    return past;
+  }
+}

@@ -1,0 +1,109 @@
+/** What takes the place of the modules through which the product reaches files, sockets, timers and other processes. */
+import { EventEmitter } from 'node:events';
+import type { Fetch } from '../../../../lib/client/fetch.ts';
+import { must } from '../../../../lib/kernel/assert.ts';
+import { onAbort } from '../../../../lib/kernel/on-abort.ts';
+import type { ProgramOptions } from '../../../../server/cli/commands/applications/run/program.ts';
+import { App } from './fastify.ts';
+import type { Handler } from './http.ts';
+import { type Process, kernel } from './kernel.ts';
+
+/** An HTTP status, or what happens in its place. */
+export type CheckResult = number | 'refused' | 'hangs';
+
+export interface Child {
+  readonly signal: (signal: NodeJS.Signals) => void;
+  readonly gone: Promise<void>;
+}
+
+/** The surroundings of a process of `confman run` or `confman agent`. */
+export interface Container {
+  readonly fetch: Fetch;
+  readonly check: () => CheckResult;
+  readonly spawn: (options: ProgramOptions) => Child;
+  readonly listen: (handler: Handler) => void;
+}
+
+export const containers = new WeakMap<Process, Container>();
+
+const container = (): Container => must(containers.get(kernel().current), 'the process has a container');
+const disk = (): Map<string, string> => kernel().current.disk;
+const nothing = (): undefined => undefined;
+
+/** A descriptor is the path itself, and every folder exists. */
+const fs = {
+  readFileSync: (path: string): string => {
+    const text = disk().get(path);
+    if (text === undefined) throw Object.assign(new Error(`no file ${path}`), { code: 'ENOENT' });
+    return text;
+  },
+  existsSync: (path: string): boolean => disk().has(path),
+  statSync: () => ({ isDirectory: () => true }),
+  openSync: (path: string): string => path,
+  writeFileSync: (path: string, text: string): void => void disk().set(path, text),
+  renameSync: (from: string, to: string): void => void disk().set(to, fs.readFileSync(from)).delete(from),
+  rmSync: (path: string): void => void disk().delete(path),
+  fsyncSync: nothing,
+  closeSync: nothing,
+};
+
+const timers = {
+  setImmediate: async (): Promise<void> => kernel().sleep(0),
+  setTimeout: async (ms: number, _value: unknown, { signal }: { readonly signal?: AbortSignal } = {}): Promise<void> =>
+    new Promise((resolve, reject) => {
+      const release = signal === undefined ? nothing : onAbort(signal, () => reject(new DOMException('aborted', 'AbortError')));
+      setTimeout(() => resolve(release()), ms);
+    }),
+};
+
+const http = {
+  /** Every request is the health check of the container's program. */
+  request: (_url: URL, _options: object, onResponse: (response: EventEmitter) => void): EventEmitter => {
+    const request = new EventEmitter();
+    const result = container().check();
+    const respond = (): void => {
+      if (result === 'refused') return void request.emit('error', new Error('ECONNREFUSED'));
+      const response = Object.assign(new EventEmitter(), { statusCode: result, headers: {} });
+      onResponse(response);
+      response.emit('end');
+    };
+    if (result !== 'hangs') setTimeout(respond, 1);
+    return Object.assign(request, { end: () => request, destroy: nothing });
+  },
+  createServer: (_options: object, handler: Handler): EventEmitter => {
+    const server = new EventEmitter();
+    const listen = (): EventEmitter => {
+      container().listen(handler);
+      setImmediate(() => server.emit('listening'));
+      return server;
+    };
+    return Object.assign(server, { listen, address: () => ({ port: 8500 }), close: () => ({ closeAllConnections: nothing }) });
+  },
+};
+
+class Program {
+  readonly #child: Child;
+
+  constructor(options: ProgramOptions) {
+    this.#child = container().spawn(options);
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    this.#child.signal(signal);
+  }
+
+  async gone(): Promise<void> {
+    return this.#child.gone;
+  }
+}
+
+/** By the names in `bundle.ts`. A function that is missing here throws when it is called, so nothing reaches the real system. */
+export const MODULES: Readonly<Record<string, object>> = {
+  'node:fs': fs,
+  'node:http': http,
+  'node:net': { Socket: EventEmitter },
+  'node:timers/promises': timers,
+  fastify: { default: (options: ConstructorParameters<typeof App>[0]) => new App(options), LogController: Object },
+  'http-fetch.ts': { httpFetch: () => ({ fetch: container().fetch, close: nothing }) },
+  'program.ts': { Program, checkSize: nothing },
+};

@@ -1,0 +1,50 @@
+/** What the files of seeds have in common: the suite runs them beside each other, one per worker. */
+import { expect, test } from 'vitest';
+import { loadBundled } from './bundled.ts';
+import type { ProfileOverrides } from './profile.ts';
+import type * as Runs from './runs.ts';
+
+/** Seeds of the quick suite, and of each of the two files of the long one. Together they are five times as many as the hardest mutant needs. */
+export const QUICK_SEEDS = 80;
+export const SEEDS_PER_FILE = 210;
+
+const LINES = 60;
+
+type Tally = Awaited<ReturnType<typeof Runs.runSeeds>>['tally'];
+
+/** Runs `count` seeds in a test, and gives what happened in them; one that fails prints the end of its trace and the command that replays it. */
+export async function tallyOf(
+  from: number,
+  count: number,
+  overrides: ProfileOverrides,
+  annotate: (message: string) => Promise<unknown>,
+): Promise<Tally> {
+  const { describeTally, replay, replayCommand, runSeeds } = await loadBundled<typeof Runs>('testing/sim/runs.ts');
+  const { tally, failure } = await runSeeds(from, count, overrides);
+  await annotate(describeTally(tally));
+  if (failure !== null) {
+    const lines: string[] = [];
+    await replay({ ...overrides, seed: failure.seed }, LINES, (line) => void lines.push(line));
+    expect.unreachable(`${lines.join('\n')}\nreplay: ${replayCommand(failure.seed, new Set(), overrides)}`);
+  }
+  return tally;
+}
+
+/** Holds every promise under `count` seeds. */
+export function testSeeds(from: number, count: number, overrides: ProfileOverrides = {}): void {
+  test(`every promise is kept under the seeds ${from} to ${from + count - 1}`, async ({ annotate }) => {
+    // Runs in which nothing happens would prove nothing.
+    const { counts, runs } = await tallyOf(from, count, overrides, annotate);
+    expect(counts.committed / runs).toBeGreaterThan(20);
+    expect(counts.leaders / runs).toBeGreaterThan(2);
+    expect(counts.crashes / runs).toBeGreaterThan(2);
+    expect(counts.installs / runs).toBeGreaterThan(0.1);
+    expect(counts.changes / runs).toBeGreaterThan(0.2);
+    expect(counts.losses / runs).toBeGreaterThanOrEqual(overrides.members === true ? 1 : 0);
+    expect(counts.replays / runs).toBeGreaterThan(0.2);
+    expect(counts.unknown / runs).toBeGreaterThan(1);
+    expect(counts.conflicts / runs).toBeGreaterThan(2);
+    expect(counts.tokenReads / runs).toBeGreaterThan(5);
+    expect(counts.linearizableReads / runs).toBeGreaterThan(5);
+  });
+}
