@@ -1,5 +1,4 @@
-import type { NextRequest } from 'next/server';
-import { NextResponse } from 'next/server';
+import { type NextRequest, NextResponse } from 'next/server';
 
 /**
  * Gives each page its own nonce and a content security policy for it. Inline scripts and styles need the nonce, and nothing is loaded from

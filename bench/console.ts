@@ -3,12 +3,10 @@
  * entry list needs, a table of 50 000 entries, and the cost of a satisfied token for a page.
  */
 import { gzipSync } from 'node:zlib';
-import type { Browser, Page } from '@playwright/test';
-import { chromium } from '@playwright/test';
+import { type Browser, type Page, chromium } from '@playwright/test';
 import { paths } from '../components/shell/paths.ts';
 import { Cluster } from '../e2e/support/cluster.ts';
-import { createClient } from '../lib/client/create-client.ts';
-import type { ConfmanClient } from '../lib/client/create-client.ts';
+import { type ConfmanClient, createClient } from '../lib/client/create-client.ts';
 import { ensureBuilt, PARTS } from '../scripts/build.mjs';
 import { systemChromium } from '../scripts/browser.mjs';
 import { spreadOf } from './stats.ts';

@@ -1,7 +1,6 @@
 /** The data that all parts of a run write and read: ASCII values of 1 KB. */
 import type { ConfmanCluster, ConfmanNode } from './subjects/confman.ts';
-import type { RequestPlan } from './load/plan.ts';
-import { paddedNumber } from './load/plan.ts';
+import { type RequestPlan, paddedNumber } from './load/plan.ts';
 
 const VALUE_BYTES = 1_024;
 export const NAMESPACE = 'bench';

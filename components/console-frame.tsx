@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement, ReactNode } from 'react';
-import { Suspense, useState } from 'react';
+import { type ReactElement, type ReactNode, Suspense, useState } from 'react';
 import { ReviewHost } from './entries/review/review-host.tsx';
 import { InboxCount } from './change-requests/inbox-count.tsx';
 import { paths } from './shell/paths.ts';

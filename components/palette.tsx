@@ -18,14 +18,12 @@ import {
 } from 'lucide-react';
 import { useTheme } from 'next-themes';
 import { usePathname, useRouter } from 'next/navigation';
-import type { ReactElement } from 'react';
-import { useDeferredValue } from 'react';
+import { type ReactElement, useDeferredValue } from 'react';
 import { MASK } from './policies/secret-masking.tsx';
 import { snippetOf } from './entries/search/snippet.ts';
 import { ANY_NODE, READ_MODE_LABELS, THEME_LABELS, ZONE_LABELS } from './shell/navigation/strings.ts';
 import { namespaceOfPath, paths } from './shell/paths.ts';
-import type { Command, CommandGroup } from './shell/navigation/command-palette.tsx';
-import { CommandPalette } from './shell/navigation/command-palette.tsx';
+import { type Command, type CommandGroup, CommandPalette } from './shell/navigation/command-palette.tsx';
 import { iconOf } from './shell/navigation/nav-icons.ts';
 import { MAIN_PAGES } from './shell/navigation/nav.ts';
 import { pluralize } from './ui/format.ts';

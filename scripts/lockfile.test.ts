@@ -2,8 +2,7 @@ import { readFileSync } from 'node:fs';
 
 import { expect, test } from 'vitest';
 
-import { entryFor, leftOut } from './lockfile.mjs';
-import type { LockedPackages } from './lockfile.mjs';
+import { type LockedPackages, entryFor, leftOut } from './lockfile.mjs';
 
 test('the lockfile names the packages of all platforms (npm run lockfile completes it)', () => {
   const lockfile = JSON.parse(readFileSync(new URL('../package-lock.json', import.meta.url), 'utf8')) as { packages: LockedPackages };

@@ -2,8 +2,7 @@ import Fastify from 'fastify';
 import type { FastifyInstance, InjectOptions } from 'fastify';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { serveThroughApi } from './api-proxy.ts';
-import type { InjectRequest, NodeHandle } from './node-handle.ts';
-import { NodeHandleMissingError } from './node-handle.ts';
+import { type InjectRequest, type NodeHandle, NodeHandleMissingError } from './node-handle.ts';
 
 const handleKey = Symbol.for('confman.node');
 const world = globalThis as { [handleKey]?: NodeHandle | undefined };

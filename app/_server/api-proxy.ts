@@ -1,7 +1,6 @@
 import { PassThrough, Readable } from 'node:stream';
 import type { ReadableStream as NodeReadableStream } from 'node:stream/web';
-import type { InjectResponse } from './node-handle.ts';
-import { nodeHandle } from './node-handle.ts';
+import { type InjectResponse, nodeHandle } from './node-handle.ts';
 
 /** Headers that concern only one connection, so they are not passed on. */
 const connectionHeaders = new Set(['connection', 'keep-alive', 'proxy-connection', 'te', 'trailer', 'upgrade', 'expect']);

@@ -1,12 +1,11 @@
 import { cookies, headers } from 'next/headers';
 import { cache } from 'react';
-import { createClient } from '@/lib/client/create-client.ts';
-import type { ConfmanClient } from '@/lib/client/create-client.ts';
+import { type ConfmanClient, createClient } from '@/lib/client/create-client.ts';
 import { Session } from '@/lib/client/session.ts';
 import type { Notice } from '@/lib/client/types.ts';
 import { forwardingReads, leaderCookieName } from '@/components/shell/reads/leader-reads.ts';
-import type { ReadingChoice } from '@/components/shell/reads/token-cookie.ts';
 import {
+  type ReadingChoice,
   decodeReadingCookie,
   decodeTokenCookie,
   defaultReading,

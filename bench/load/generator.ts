@@ -5,8 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Processes } from '../processes.ts';
-import type { Load, LoadResult } from './plan.ts';
-import { NAMESPACE_KEYS, NUMBER_DIGITS, PLACEHOLDER, requestsByTurns, requestText } from './plan.ts';
+import { type Load, type LoadResult, NAMESPACE_KEYS, NUMBER_DIGITS, PLACEHOLDER, requestText, requestsByTurns } from './plan.ts';
 
 const execute = promisify(execFile);
 

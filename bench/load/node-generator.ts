@@ -2,8 +2,7 @@
 import { percentile } from '../stats.ts';
 import { hasSucceeded, openClient } from './client.ts';
 import { headerOf } from './connection.ts';
-import type { Load, LoadResult } from './plan.ts';
-import { requestsByTurns } from './plan.ts';
+import { type Load, type LoadResult, requestsByTurns } from './plan.ts';
 
 const indexOf = (token: string): number => Number(/:(\d+)/.exec(token)?.[1]);
 

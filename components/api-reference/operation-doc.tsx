@@ -3,8 +3,7 @@ import { PROBLEMS } from '../../lib/contract/problems.ts';
 import { Badge } from '../ui/badge.tsx';
 import { Panel } from '../ui/page.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
-import type { Operation, Parameter, Schema } from './openapi.ts';
-import { refName } from './openapi.ts';
+import { type Operation, type Parameter, type Schema, refName } from './openapi.ts';
 import { schemaRows, typeText } from './schema-rows.ts';
 
 type Schemas = Readonly<Record<string, Schema>>;

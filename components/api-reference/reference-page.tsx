@@ -2,14 +2,12 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { ExternalLink } from 'lucide-react';
-import type { MouseEvent, ReactElement } from 'react';
-import { useMemo, useState, useSyncExternalStore } from 'react';
+import { type MouseEvent, type ReactElement, useMemo, useState, useSyncExternalStore } from 'react';
 import { useAddress } from '../shell/navigation/use-address.ts';
 import { paths } from '../shell/paths.ts';
 import { ResponsePanel } from './response-panel.tsx';
 import { Method } from './method.tsx';
-import type { ApiDocument, Operation } from './openapi.ts';
-import { findOperations, GROUPS, readDocument } from './openapi.ts';
+import { type ApiDocument, GROUPS, type Operation, findOperations, readDocument } from './openapi.ts';
 import { OperationDoc } from './operation-doc.tsx';
 import { TryPanel } from './try-panel.tsx';
 import { Badge } from '../ui/badge.tsx';
@@ -17,8 +15,7 @@ import { buttonStyle } from '../ui/button.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
-import type { FirstFailure } from '../shell/reads/read-state.ts';
-import { readState } from '../shell/reads/read-state.ts';
+import { type FirstFailure, readState } from '../shell/reads/read-state.ts';
 import { useTryRequest } from './use-try-request.ts';
 import { openapiQuery } from './queries.ts';
 import { Link } from '../ui/link.tsx';

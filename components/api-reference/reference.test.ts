@@ -1,8 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { Operation } from './openapi.ts';
-import { findOperations, readDocument } from './openapi.ts';
-import type { RequestDraft } from './request.ts';
-import { curlOf, prepare, readable, requestOf } from './request.ts';
+import { type Operation, findOperations, readDocument } from './openapi.ts';
+import { type RequestDraft, curlOf, prepare, readable, requestOf } from './request.ts';
 import { exampleOf, schemaRows, typeText } from './schema-rows.ts';
 
 const document = readDocument({

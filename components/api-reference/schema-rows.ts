@@ -1,5 +1,4 @@
-import type { Schema } from './openapi.ts';
-import { refName } from './openapi.ts';
+import { type Schema, refName } from './openapi.ts';
 
 type Schemas = Readonly<Record<string, Schema>>;
 

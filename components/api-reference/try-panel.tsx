@@ -1,8 +1,7 @@
 'use client';
 
 import { Copy, Play, Square } from 'lucide-react';
-import type { ReactElement, SubmitEvent } from 'react';
-import { useState } from 'react';
+import { type ReactElement, type SubmitEvent, useState } from 'react';
 import { Button } from '../ui/button.tsx';
 import { Field, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
 import { Notice } from '../ui/notice.tsx';
@@ -11,8 +10,7 @@ import { writeClipboard } from '../ui/copy-text.ts';
 import { toast } from '../ui/toast.ts';
 import { useHydrated } from '../ui/use-hydrated.ts';
 import type { Operation, Parameter, Schema } from './openapi.ts';
-import type { RequestDraft, TriedRequest } from './request.ts';
-import { curlOf, draftKey, prepare, requestOf } from './request.ts';
+import { type RequestDraft, type TriedRequest, curlOf, draftKey, prepare, requestOf } from './request.ts';
 import { exampleOf } from './schema-rows.ts';
 
 /** Operations that cannot be tried, because they would end the session of the page. */

@@ -1,8 +1,7 @@
 'use client';
 
 import { useEffect, useRef, useState } from 'react';
-import type { Attempt } from './response-panel.tsx';
-import { SHOWN_BYTES_MAX } from './response-panel.tsx';
+import { type Attempt, SHOWN_BYTES_MAX } from './response-panel.tsx';
 import type { TriedRequest } from './request.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 

@@ -1,8 +1,7 @@
 'use client';
 
 import { ChevronRight } from 'lucide-react';
-import type { KeyboardEvent, ReactElement, ReactNode } from 'react';
-import { Fragment, useId } from 'react';
+import { Fragment, type KeyboardEvent, type ReactElement, type ReactNode, useId } from 'react';
 import type { AuditEvent } from '../../lib/contract/model.ts';
 import { Moment } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';

@@ -1,6 +1,5 @@
 import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
-import type { AuditFilter } from './filter.ts';
-import { AUDIT_FIELDS } from './filter.ts';
+import { AUDIT_FIELDS, type AuditFilter } from './filter.ts';
 import type { Tone } from '../ui/badge.tsx';
 import { SHARING_HEADLINE } from '../../lib/contract/policy-text.ts';
 

@@ -2,8 +2,7 @@
 
 import { useState } from 'react';
 import type { AuditEvent } from '../../lib/contract/model.ts';
-import type { AuditFilter } from './filter.ts';
-import { matchesAudit } from './filter.ts';
+import { type AuditFilter, matchesAudit } from './filter.ts';
 import { useLiveEvents } from '../shell/live/live-provider.tsx';
 
 /** Maximum number of new events that are kept. Nobody reads more one by one. */

@@ -1,8 +1,7 @@
 'use client';
 
 import { useQuery } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
 import { EditList } from '../entries/review/edit-list.tsx';
 import { useConsole } from '../shell/console-provider.tsx';

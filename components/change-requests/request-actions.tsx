@@ -2,8 +2,7 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { Ellipsis } from 'lucide-react';
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import { planEffect } from '../../lib/changes/rollout-text.ts';
 import { completePlan, isActive } from '../../lib/contract/rollouts.ts';
 import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
@@ -16,17 +15,15 @@ import { revertQuery } from '../shell/queries/requests.ts';
 import { Button, buttonStyle } from '../ui/button.tsx';
 import { Link } from '../ui/link.tsx';
 import { Menu } from '../ui/menu.tsx';
-import type { NoticeProps } from '../ui/notice.tsx';
-import { Notice } from '../ui/notice.tsx';
+import { Notice, type NoticeProps } from '../ui/notice.tsx';
 import { ActionDialog } from './action-dialog.tsx';
 import { useKeepsRolledBackValue } from './earlier-iterations.tsx';
 import { type RequestAction, type Situation, actionsOf, isBlocked, labelOf, lacksApprovers, skipsRequiredBake } from './next-actions.ts';
 import { isRolledBack } from './request-badge.tsx';
 import { PacedRollback, RolloutStatus, useLatestRollout } from './request-rollout.tsx';
 import { StepError } from './step-dialog.tsx';
-import type { RequestProps, StepCall } from './use-request-step.ts';
 import { useCommentDraft } from './use-comment-draft.ts';
-import { useRequestStep } from './use-request-step.ts';
+import { type RequestProps, type StepCall, useRequestStep } from './use-request-step.ts';
 
 /** Returns the step of an action; null if it always needs a dialog. */
 function stepOf(action: RequestAction, { request, iteration }: RequestProps, comment: string): StepCall | null {

@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import { ReadersCount } from '../entries/clients/readers-count.tsx';
 import { paths } from '../shell/paths.ts';
 import { Badge } from '../ui/badge.tsx';

@@ -1,8 +1,7 @@
 'use client';
 
 import { useQuery } from '@tanstack/react-query';
-import type { ReactElement, ReactNode } from 'react';
-import { useState } from 'react';
+import { type ReactElement, type ReactNode, useState } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
@@ -29,8 +28,7 @@ import { editWarning } from './strings.ts';
 import { ChangesSinceReview, EarlierRollouts } from './earlier-iterations.tsx';
 import { useCommentDraft } from './use-comment-draft.ts';
 import { LinkedText } from '../ui/linked-text.tsx';
-import type { RequestProps, StepCall } from './use-request-step.ts';
-import { useRequestStep } from './use-request-step.ts';
+import { type RequestProps, type StepCall, useRequestStep } from './use-request-step.ts';
 import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { Effects } from '../entries/review/edit-list.tsx';

@@ -15,8 +15,7 @@ import { SkeletonLines } from '../ui/skeleton.tsx';
 import { countOf } from '../../lib/kernel/count-of.ts';
 import type { Rollout } from '../../lib/contract/schemas/rollouts.ts';
 import { StepError } from './step-dialog.tsx';
-import type { RequestProps } from './use-request-step.ts';
-import { useRequestStep } from './use-request-step.ts';
+import { type RequestProps, useRequestStep } from './use-request-step.ts';
 import { rolloutQuery } from '../rollouts/queries.ts';
 
 /** The stages, services and instances of the latest rollout of a change request. */

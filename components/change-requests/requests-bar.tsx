@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { Suspense } from 'react';
+import { type ReactElement, Suspense } from 'react';
 import { useLayers } from '../policies/environment.tsx';
 import { RestartsBar } from '../rollouts/restarts-bar.tsx';
 import { useOpenRequests } from '../shell/queries/use-open-requests.ts';

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ClusterStatus, Verdict } from '../../lib/contract/cluster.ts';
-import type { Health } from './attention.ts';
-import { needsAttention } from './attention.ts';
+import { type Health, needsAttention } from './attention.ts';
 
 const withVerdict = (verdict: Verdict): ClusterStatus => ({ cluster: { verdict } }) as ClusterStatus;
 const well: Health = { status: withVerdict('healthy'), samples: [{ atMs: 9_000, lag: 0 }], nowMs: 10_000 };

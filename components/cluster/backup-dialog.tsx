@@ -1,14 +1,12 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useRef } from 'react';
+import { type ReactElement, useRef } from 'react';
 import { bytesText } from './format-units.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { keysAtRiskText } from '../../lib/contract/encryption-warnings.ts';
 import { Notice } from '../ui/notice.tsx';
-import type { BackingUp } from './use-backup.ts';
-import { useBackup } from './use-backup.ts';
+import { type BackingUp, useBackup } from './use-backup.ts';
 
 const NO_QUORUM = 'No majority of the nodes responds. You can back up what one node has, but it may lack the newest changes.';
 

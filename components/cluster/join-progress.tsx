@@ -1,8 +1,7 @@
 'use client';
 
 import { Check, Copy } from 'lucide-react';
-import type { ReactElement } from 'react';
-import { useId, useRef, useState } from 'react';
+import { type ReactElement, useId, useRef, useState } from 'react';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { needsKeyFile } from '../../lib/contract/encryption-warnings.ts';
 import { joinCommand } from '../../lib/contract/join-command.ts';

@@ -1,8 +1,7 @@
 'use client';
 
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { useEffect } from 'react';
+import { type ReactElement, useEffect } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { hasCaughtUp } from '../shell/live/cluster-summary.ts';
 import { useLive } from '../shell/live/live-provider.tsx';

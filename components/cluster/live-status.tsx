@@ -1,8 +1,7 @@
 'use client';
 
 import { usePathname } from 'next/navigation';
-import type { ReactElement } from 'react';
-import { Suspense } from 'react';
+import { type ReactElement, Suspense } from 'react';
 import { needsAttention } from './attention.ts';
 import { paths } from '../shell/paths.ts';
 import { useNow } from '../ui/time.tsx';

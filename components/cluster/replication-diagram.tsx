@@ -1,11 +1,19 @@
-import type { ReactElement } from 'react';
-import { useId } from 'react';
+import { type ReactElement, useId } from 'react';
 import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
 import { formatNumber, pluralize } from '../ui/format.ts';
 import { ageText } from '../ui/time.tsx';
 import { cx } from '../ui/cx.ts';
-import type { Arrow, Cell, CellState, Geometry, Lane, Picture } from './replication-layout.ts';
-import { layoutReplication, NARROW, WIDE } from './replication-layout.ts';
+import {
+  type Arrow,
+  type Cell,
+  type CellState,
+  type Geometry,
+  type Lane,
+  NARROW,
+  type Picture,
+  WIDE,
+  layoutReplication,
+} from './replication-layout.ts';
 import { NODE_STATE_LABELS, REPLICA_ROLE_LABELS, formatList, NO_LEADER } from './strings.ts';
 import { latencyText } from '../../lib/kernel/duration-text.ts';
 import { lagText } from '../shell/reads/strings.ts';

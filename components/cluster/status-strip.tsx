@@ -6,12 +6,10 @@ import { lagText } from '../shell/reads/strings.ts';
 import { formatNumber } from '../ui/format.ts';
 import { ageText } from '../ui/time.tsx';
 import { cx } from '../ui/cx.ts';
-import type { LagSample } from './lag-chart.tsx';
-import type { NodeSummary } from '../shell/live/cluster-summary.ts';
-import { summarize } from '../shell/live/cluster-summary.ts';
+import { type NodeSummary, summarize } from '../shell/live/cluster-summary.ts';
 import { leadershipText, NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from './strings.ts';
 import { outageText } from '../shell/writes/outage-text.ts';
-import { LagChart } from './lag-chart.tsx';
+import { LagChart, type LagSample } from './lag-chart.tsx';
 
 export interface StripProps {
   readonly status: ClusterStatus;

@@ -1,9 +1,7 @@
 'use client';
 
-import type { LucideIcon } from 'lucide-react';
-import { CircleAlert, CircleHelp, Copy, Crown, Play, Users, Vote } from 'lucide-react';
-import type { ReactElement } from 'react';
-import { useEffect, useState } from 'react';
+import { CircleAlert, CircleHelp, Copy, Crown, type LucideIcon, Play, Users, Vote } from 'lucide-react';
+import { type ReactElement, useEffect, useState } from 'react';
 import { useQueries, useQuery, useQueryClient } from '@tanstack/react-query';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { actionText } from '../audit/describe.ts';
@@ -11,8 +9,7 @@ import { formatNumber } from '../ui/format.ts';
 import { Ago, Moment } from '../ui/time.tsx';
 import { cx } from '../ui/cx.ts';
 import { formatList } from './strings.ts';
-import type { TimelineItem } from './timeline.ts';
-import { timelineOf } from './timeline.ts';
+import { type TimelineItem, timelineOf } from './timeline.ts';
 import { Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';

@@ -1,8 +1,6 @@
-import type { ReactElement } from 'react';
-import { useId } from 'react';
+import { type ReactElement, useId } from 'react';
 import { cx } from '../ui/cx.ts';
-import type { DiagramLayout, Row, Tone } from './diagram.ts';
-import { diagramOf, layoutDiagram, YOU } from './diagram.ts';
+import { type DiagramLayout, type Row, type Tone, YOU, diagramOf, layoutDiagram } from './diagram.ts';
 import type { Run } from './run.ts';
 import { formatDuration, formatTime } from './strings.ts';
 

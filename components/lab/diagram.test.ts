@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { diagramOf, layoutDiagram, YOU } from './diagram.ts';
-import type { ReadOutcome, Run } from './run.ts';
-import { indexOf } from './run.ts';
+import { type ReadOutcome, type Run, indexOf } from './run.ts';
 
 const answered = (kind: 'new' | 'old', change: Partial<Extract<ReadOutcome, { kind: 'new' | 'old' }>> = {}): ReadOutcome => ({
   kind,

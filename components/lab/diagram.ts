@@ -2,8 +2,7 @@
  * Creates the sequence diagram of a run: the messages between the participants, in the order in which they were sent, and their positions.
  * Pure functions.
  */
-import type { Run } from './run.ts';
-import { placeRun } from './run.ts';
+import { type Run, placeRun } from './run.ts';
 import { formatDuration } from './strings.ts';
 
 /** Name of the browser's column. */

@@ -1,16 +1,14 @@
 'use client';
 
 import { useQuery } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { Suspense, useState } from 'react';
+import { type ReactElement, Suspense, useState } from 'react';
 import { NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from '../cluster/strings.ts';
 import { firstGroup, isFresh } from '../shell/live/cluster-summary.ts';
 import { FaultTable } from './fault-table.tsx';
 import { PlanForm, whyNot } from './plan-form.tsx';
 import { ProgressView } from './progress-view.tsx';
 import { ResultView } from './result-view.tsx';
-import type { Plan } from './run.ts';
-import { LAB_NAMESPACE } from './run.ts';
+import { LAB_NAMESPACE, type Plan } from './run.ts';
 import { Button } from '../ui/button.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
@@ -20,10 +18,8 @@ import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
 import { placementQuery } from '../shell/queries/placement.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useLive } from '../shell/live/live-provider.tsx';
-import type { ExperimentControls } from './use-experiment.ts';
-import { useExperiment } from './use-experiment.ts';
-import type { Faults } from './use-faults.ts';
-import { useFaults } from './use-faults.ts';
+import { type ExperimentControls, useExperiment } from './use-experiment.ts';
+import { type Faults, useFaults } from './use-faults.ts';
 import { useMayAct } from '../shell/permissions.ts';
 import { ConsolePage } from '../shell/console-page.tsx';
 

@@ -6,8 +6,7 @@ import { formatNumber } from '../ui/format.ts';
 import { Kbd } from '../ui/kbd.tsx';
 import { Field, NativeSelect } from '../ui/field.tsx';
 import { useHydrated } from '../ui/use-hydrated.ts';
-import type { LabMode, Plan } from './run.ts';
-import { LAB_MODES } from './run.ts';
+import { LAB_MODES, type LabMode, type Plan } from './run.ts';
 import { covers } from '../../lib/contract/scope.ts';
 
 const MODE_LABELS = { eventual: 'eventual', 'read-your-writes': 'read-your-writes', linearizable: 'linearizable' } as const;

@@ -1,7 +1,6 @@
 /** Data of an experiment: a write on one node, an immediate read on another one, and what all nodes report about the entry. */
 import { DEFAULT_GROUP, parseToken, REGISTRY_GROUP } from '../../lib/contract/token.ts';
-import type { Observation, PlacedSteps } from './timing.ts';
-import { placeSteps } from './timing.ts';
+import { type Observation, type PlacedSteps, placeSteps } from './timing.ts';
 
 /** Namespace for experiments. It contains nothing else. */
 export const LAB_NAMESPACE = 'confman/lab';

@@ -2,11 +2,9 @@
 
 import { useEffect, useMemo, useRef, useState } from 'react';
 import type { Observation } from './timing.ts';
-import type { Plan, ReadOutcome, Run } from './run.ts';
-import { groupOf, indexOf, LAB_KEY, LAB_NAMESPACE, ownVersion } from './run.ts';
+import { LAB_KEY, LAB_NAMESPACE, type Plan, type ReadOutcome, type Run, groupOf, indexOf, ownVersion } from './run.ts';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
-import type { ConfmanClient } from '../../lib/client/create-client.ts';
-import { createClient } from '../../lib/client/create-client.ts';
+import { type ConfmanClient, createClient } from '../../lib/client/create-client.ts';
 import { ConfmanError, isConfmanError } from '../../lib/client/errors.ts';
 import { Session } from '../../lib/client/session.ts';
 

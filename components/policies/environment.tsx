@@ -1,10 +1,16 @@
 'use client';
 
 import { ShieldCheck } from 'lucide-react';
-import type { ReactElement, ReactNode } from 'react';
-import { createContext, useContext, useMemo } from 'react';
-import type { PolicyContent, PolicyInForce, SchemaRule } from '../../lib/contract/policy.ts';
-import { policiesOfKeys, policyInForce, reviewInForce, schemasOfKey } from '../../lib/contract/policy.ts';
+import { type ReactElement, type ReactNode, createContext, useContext, useMemo } from 'react';
+import {
+  type PolicyContent,
+  type PolicyInForce,
+  type SchemaRule,
+  policiesOfKeys,
+  policyInForce,
+  reviewInForce,
+  schemasOfKey,
+} from '../../lib/contract/policy.ts';
 import { rolloutInForce } from '../../lib/contract/rollouts.ts';
 import { cx } from '../ui/cx.ts';
 

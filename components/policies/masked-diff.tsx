@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useEffect, useMemo, useState } from 'react';
+import { type ReactElement, useEffect, useMemo, useState } from 'react';
 import { secrecyOf } from '../../lib/contract/secrets.ts';
 import type { maskFields, Version } from '../../lib/values/mask-fields.ts';
 import { DiffView } from '../ui/editor/diff-view.tsx';

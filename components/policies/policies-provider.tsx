@@ -2,8 +2,7 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { usePathname } from 'next/navigation';
-import type { ReactElement, ReactNode } from 'react';
-import { useMemo } from 'react';
+import { type ReactElement, type ReactNode, useMemo } from 'react';
 import { EnvironmentProvider } from './environment.tsx';
 import { SecretsProvider } from './secret-masking.tsx';
 import type { PolicyContent } from '../../lib/contract/policy.ts';

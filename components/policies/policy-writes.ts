@@ -1,8 +1,7 @@
 /** Changes policies without overwriting concurrent changes. */
 import type { PolicyWriteOptions } from '../../lib/client/resources/policies.ts';
 import type { Policy } from '../../lib/contract/schemas/policies.ts';
-import type { Reader } from '../shell/queries/reader.ts';
-import { LATEST } from '../shell/queries/reader.ts';
+import { LATEST, type Reader } from '../shell/queries/reader.ts';
 
 export async function updatePolicy(
   { client }: Reader,

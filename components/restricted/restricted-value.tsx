@@ -1,16 +1,14 @@
 'use client';
 
 import { Eye, EyeOff } from 'lucide-react';
-import type { ReactElement, ReactNode } from 'react';
-import { useState } from 'react';
+import { type ReactElement, type ReactNode, useState } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { RestrictedTag } from './restricted-tag.tsx';
 import { Button } from '../ui/button.tsx';
 import { copyText } from '../ui/copy-text.ts';
 import { Notice } from '../ui/notice.tsx';
 import { useHydrated } from '../ui/use-hydrated.ts';
-import type { RevisionName } from '../../lib/contract/restricted.ts';
-import { mayReveal } from '../../lib/contract/restricted.ts';
+import { type RevisionName, mayReveal } from '../../lib/contract/restricted.ts';
 
 export interface RestrictedValueProps {
   /** Give the component a new `key` when this changes. */

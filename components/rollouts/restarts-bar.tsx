@@ -1,8 +1,7 @@
 'use client';
 
 import { useQueries } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { Suspense } from 'react';
+import { type ReactElement, Suspense } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { cx } from '../ui/cx.ts';
 import { sidePart } from '../ui/lazy-part.ts';

@@ -1,13 +1,11 @@
 'use client';
 
 import { Plus, X } from 'lucide-react';
-import type { ReactElement } from 'react';
-import { useId, useState } from 'react';
+import { type ReactElement, useId, useState } from 'react';
 import { Button } from '../ui/button.tsx';
 import { NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
-import type { RuleForm } from './rule-form.ts';
-import { EMPTY_RULE, RULE_KINDS, schemaOf } from './rule-form.ts';
+import { EMPTY_RULE, RULE_KINDS, type RuleForm, schemaOf } from './rule-form.ts';
 
 const KIND_LABELS = {
   range: 'Number range',

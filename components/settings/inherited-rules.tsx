@@ -1,5 +1,4 @@
-import type { ReactElement } from 'react';
-import { Fragment } from 'react';
+import { Fragment, type ReactElement } from 'react';
 import { policyPaths } from '../../lib/contract/coverage.ts';
 import { type InForce, type PolicyContent, type PolicyOf, bindingPolicies, reviewInForce } from '../../lib/contract/policy.ts';
 import { completePlan } from '../../lib/contract/rollouts.ts';

@@ -1,12 +1,10 @@
 'use client';
 
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
-import type { ReactElement, ReactNode, RefObject } from 'react';
-import { useState } from 'react';
+import { type ReactElement, type ReactNode, type RefObject, useState } from 'react';
 import type { Mark } from './marks.ts';
 import { PlanView } from './plan-view.tsx';
-import type { FormError } from '../ui/form-dialog.tsx';
-import { ErrorNotice, FormDialog } from '../ui/form-dialog.tsx';
+import { ErrorNotice, FormDialog, type FormError } from '../ui/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { toast } from '../ui/toast.ts';

@@ -1,8 +1,7 @@
 'use client';
 
 import { Scale } from 'lucide-react';
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import { formatNumber, pluralize } from '../ui/format.ts';
 import type { Mark } from './marks.ts';
 import { PartitionMap } from './partition-map.tsx';

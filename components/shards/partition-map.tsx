@@ -1,7 +1,6 @@
 'use client';
 
-import type { KeyboardEvent, MouseEvent, ReactElement } from 'react';
-import { useRef, useState } from 'react';
+import { type KeyboardEvent, type MouseEvent, type ReactElement, useRef, useState } from 'react';
 import { cx } from '../ui/cx.ts';
 import type { Mark } from './marks.ts';
 import { PARTITIONS } from './ranges.ts';

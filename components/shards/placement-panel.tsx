@@ -3,8 +3,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { Search } from 'lucide-react';
 import { Link } from '../ui/link.tsx';
-import type { ReactElement, SubmitEvent } from 'react';
-import { useState } from 'react';
+import { type ReactElement, type SubmitEvent, useState } from 'react';
 import { useAddress } from '../shell/navigation/use-address.ts';
 import { paths } from '../shell/paths.ts';
 import { GroupName } from './group-mark.tsx';

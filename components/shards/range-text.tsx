@@ -1,5 +1,4 @@
-import type { ReactElement } from 'react';
-import { Fragment } from 'react';
+import { Fragment, type ReactElement } from 'react';
 import type { RangePart } from '../../lib/contract/schemas/shards.ts';
 import { rangeLines } from './ranges.ts';
 

@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useRef, useState } from 'react';
+import { type ReactElement, useRef, useState } from 'react';
 import { pluralize } from '../ui/format.ts';
 import type { Mark } from './marks.ts';
 import { partitionsOf, partitionsText } from './ranges.ts';
@@ -10,8 +9,7 @@ import { Field, NativeSelect, TextInput } from '../ui/field.tsx';
 import { namespaceFault } from '../../lib/contract/names.ts';
 import type { Registry, ShardMove, ShardRoute } from '../../lib/contract/schemas/shards.ts';
 import { isGroupId } from '../../lib/contract/token.ts';
-import type { ChangeDialogProps, ShardRequest } from './change-dialog.tsx';
-import { ChangeDialog } from './change-dialog.tsx';
+import { ChangeDialog, type ChangeDialogProps, type ShardRequest } from './change-dialog.tsx';
 
 /** A change whose dialog is open. */
 export type ShardAction =

@@ -2,15 +2,13 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { Plus } from 'lucide-react';
-import type { ReactElement } from 'react';
-import { Suspense, useMemo, useState } from 'react';
+import { type ReactElement, Suspense, useMemo, useState } from 'react';
 import { SHARDS_LEVEL } from '../../lib/contract/command-levels.ts';
 import { useAddress } from '../shell/navigation/use-address.ts';
 import { formatNumber } from '../ui/format.ts';
 import { FinishedMovesTable } from './finished-moves-table.tsx';
 import { GroupsPanel } from './groups-panel.tsx';
-import type { Mark } from './marks.ts';
-import { marksOf } from './marks.ts';
+import { type Mark, marksOf } from './marks.ts';
 import { MovesList } from './moves-list.tsx';
 import { RoutesPanel } from './routes-panel.tsx';
 import { isAlone, underWay } from './preconditions.ts';
@@ -26,8 +24,7 @@ import { placementQuery } from '../shell/queries/placement.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useLive } from '../shell/live/live-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
-import type { FirstFailure } from '../shell/reads/read-state.ts';
-import { readState } from '../shell/reads/read-state.ts';
+import { type FirstFailure, readState } from '../shell/reads/read-state.ts';
 import type { ShardAction } from './shard-dialog.tsx';
 import { MapPanel } from './map-panel.tsx';
 import { PlacementPanel } from './placement-panel.tsx';

@@ -1,7 +1,6 @@
 'use client';
 
-import type { Role } from '../../lib/contract/model.ts';
-import { ROLES } from '../../lib/contract/model.ts';
+import { ROLES, type Role } from '../../lib/contract/model.ts';
 import { covers } from '../../lib/contract/scope.ts';
 import { useConsole } from './console-provider.tsx';
 import { administers } from './administers.ts';

@@ -2,8 +2,7 @@
 
 import { QueryClientProvider } from '@tanstack/react-query';
 import { ThemeProvider } from 'next-themes';
-import type { ReactElement, ReactNode } from 'react';
-import { useState } from 'react';
+import { type ReactElement, type ReactNode, useState } from 'react';
 import { TimeProvider } from '../ui/time.tsx';
 import type { TimeZone } from '../ui/time-zone.ts';
 import { NonceProvider } from '../ui/nonce.tsx';

@@ -1,11 +1,9 @@
 'use client';
 
-import type { ReactElement, ReactNode } from 'react';
-import { useRef } from 'react';
+import { type ReactElement, type ReactNode, useRef } from 'react';
 import { Button } from './button.tsx';
 import { Dialog, DialogBody, DialogFooter, DialogNotices } from './dialog.tsx';
-import type { FormError } from './form-dialog.tsx';
-import { ErrorNotice } from './form-dialog.tsx';
+import { ErrorNotice, type FormError } from './form-dialog.tsx';
 
 export interface ConfirmDialogProps {
   readonly title: string;

@@ -1,5 +1,4 @@
-import type { ClassValue } from 'clsx';
-import { clsx } from 'clsx';
+import { type ClassValue, clsx } from 'clsx';
 
 /**
  * Joins class names. Default styles of components are in the CSS layer `components`, and every utility overrides them. Therefore the given

@@ -3,8 +3,7 @@
 import { CSPProvider } from '@base-ui/react/csp-provider';
 import { Dialog as Base } from '@base-ui/react/dialog';
 import { X } from 'lucide-react';
-import type { ReactElement, ReactNode, RefObject } from 'react';
-import { useContext, useEffect, useState } from 'react';
+import { type ReactElement, type ReactNode, type RefObject, useContext, useEffect, useState } from 'react';
 import { Button, buttonStyle } from './button.tsx';
 import { cx } from './cx.ts';
 import { useLeaveGuard } from './use-leave-guard.ts';

@@ -1,5 +1,4 @@
-import type { ComponentProps, ReactElement, ReactNode } from 'react';
-import { useId } from 'react';
+import { type ComponentProps, type ReactElement, type ReactNode, useId } from 'react';
 import { cx } from './cx.ts';
 
 export function TextInput({ className, ...rest }: ComponentProps<'input'>): ReactElement {

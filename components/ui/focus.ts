@@ -1,7 +1,6 @@
 'use client';
 
-import type { RefObject } from 'react';
-import { useEffect, useEffectEvent } from 'react';
+import { type RefObject, useEffect, useEffectEvent } from 'react';
 
 /** Focuses the main field of a page when the page opens, unless another element already has the focus. */
 export function useFocusAtStart(field: RefObject<HTMLElement | null>, wanted = true): void {

@@ -1,10 +1,8 @@
 'use client';
 
-import type { ReactElement, ReactNode, RefObject, SubmitEvent } from 'react';
-import { useRef } from 'react';
+import { type ReactElement, type ReactNode, type RefObject, type SubmitEvent, useRef } from 'react';
 import { Button } from './button.tsx';
-import type { DialogProps } from './dialog.tsx';
-import { Dialog, DialogBody, DialogFooter, DialogNotices } from './dialog.tsx';
+import { Dialog, DialogBody, DialogFooter, DialogNotices, type DialogProps } from './dialog.tsx';
 import { Notice } from './notice.tsx';
 
 export interface FormError {

@@ -1,7 +1,5 @@
-import type { ReactElement, ReactNode } from 'react';
-import { useId } from 'react';
-import type { FieldProps } from './field.tsx';
-import { Field, TextInput } from './field.tsx';
+import { type ReactElement, type ReactNode, useId } from 'react';
+import { Field, type FieldProps, TextInput } from './field.tsx';
 
 export interface NameFieldProps extends Pick<FieldProps, 'label' | 'hint' | 'error' | 'className'> {
   readonly value: string;

@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement, ReactNode } from 'react';
-import { useRef } from 'react';
+import { type ReactElement, type ReactNode, useRef } from 'react';
 import { Button } from './button.tsx';
 import { Dialog, DialogBody, DialogFooter, type DialogProps } from './dialog.tsx';
 

@@ -2,8 +2,7 @@
 
 import type { LucideIcon } from 'lucide-react';
 import type { ReactElement } from 'react';
-import type { TriggerProps } from './on-demand.tsx';
-import { OnDemand } from './on-demand.tsx';
+import { OnDemand, type TriggerProps } from './on-demand.tsx';
 
 /** One of several choices. The current one has a tick. */
 export interface MenuChoice {

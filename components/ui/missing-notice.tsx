@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useSyncExternalStore } from 'react';
+import { type ReactElement, useSyncExternalStore } from 'react';
 import { Button } from './button.tsx';
 import { isAnyMissing, listenToMissing, loadMissing } from './missing-parts.ts';
 import { Notice } from './notice.tsx';

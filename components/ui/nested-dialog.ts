@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactNode } from 'react';
-import { createContext } from 'react';
+import { type ReactNode, createContext } from 'react';
 
 export interface NestedDialog {
   /**

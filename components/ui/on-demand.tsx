@@ -1,7 +1,15 @@
 'use client';
 
-import type { ComponentType, KeyboardEvent, MouseEvent, ReactElement } from 'react';
-import { cloneElement, useEffect, useEffectEvent, useState } from 'react';
+import {
+  type ComponentType,
+  type KeyboardEvent,
+  type MouseEvent,
+  type ReactElement,
+  cloneElement,
+  useEffect,
+  useEffectEvent,
+  useState,
+} from 'react';
 import { reportMissing } from './missing-parts.ts';
 
 export interface TriggerProps {

@@ -1,9 +1,7 @@
 'use client';
 
-import type { KeyboardEvent, RefObject } from 'react';
-import { useState } from 'react';
-import type { WindowedRows } from './windowed.ts';
-import { useWindowedRows } from './windowed.ts';
+import { type KeyboardEvent, type RefObject, useState } from 'react';
+import { type WindowedRows, useWindowedRows } from './windowed.ts';
 
 export interface RowKeysOptions {
   readonly count: number;

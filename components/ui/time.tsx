@@ -1,10 +1,18 @@
 'use client';
 
-import type { ReactElement, ReactNode } from 'react';
-import { createContext, useCallback, useContext, useEffect, useEffectEvent, useMemo, useState } from 'react';
+import {
+  type ReactElement,
+  type ReactNode,
+  createContext,
+  useCallback,
+  useContext,
+  useEffect,
+  useEffectEvent,
+  useMemo,
+  useState,
+} from 'react';
 import { listenToClock } from './clock.ts';
-import type { TimeZone, ZoneChoice } from './time-zone.ts';
-import { encodeZone, timeIn, ZONE_COOKIE } from './time-zone.ts';
+import { type TimeZone, ZONE_COOKIE, type ZoneChoice, encodeZone, timeIn } from './time-zone.ts';
 
 const Rendered = createContext(0);
 const Coarse = createContext(0);

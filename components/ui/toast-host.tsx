@@ -1,9 +1,7 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { Suspense, useEffect, useState } from 'react';
-import type { Toast } from './toast.ts';
-import { listenToToasts } from './toast.ts';
+import { type ReactElement, Suspense, useEffect, useState } from 'react';
+import { type Toast, listenToToasts } from './toast.ts';
 import { lazyPart } from './lazy-part.ts';
 
 const ToastList = lazyPart(async () => (await import('./toast-list.tsx')).ToastList);

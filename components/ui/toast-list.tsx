@@ -3,8 +3,7 @@
 import { CSPProvider } from '@base-ui/react/csp-provider';
 import { Toast as Base } from '@base-ui/react/toast';
 import { CircleAlert, CircleCheck, X } from 'lucide-react';
-import type { ReactElement } from 'react';
-import { useEffect, useEffectEvent, useRef, useState } from 'react';
+import { type ReactElement, useEffect, useEffectEvent, useRef, useState } from 'react';
 import { buttonStyle } from './button.tsx';
 import { useNonce } from './nonce.tsx';
 import type { Toast } from './toast.ts';

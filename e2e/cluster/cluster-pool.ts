@@ -3,8 +3,7 @@
  * A cluster has the data of the files before, so each file needs names of its own.
  */
 import { rmSync } from 'node:fs';
-import { RealCluster } from './cluster.ts';
-import type { RealClusterOptions } from './cluster.ts';
+import { RealCluster, type RealClusterOptions } from './cluster.ts';
 import type { NodeProcess } from './node-process.ts';
 import { until } from './until.ts';
 

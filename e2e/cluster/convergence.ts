@@ -1,8 +1,7 @@
 /** Checks that all replicas of a cluster agree. */
 import { expect } from 'vitest';
 import type { RealCluster } from './cluster.ts';
-import { contentsAtOneIndex } from './content.ts';
-import type { Content } from './content.ts';
+import { type Content, contentsAtOneIndex } from './content.ts';
 import type { Load } from './load.ts';
 import type { NodeProcess } from './node-process.ts';
 

@@ -1,7 +1,6 @@
 /** Sends single requests, each on its own connection. Nothing is repeated, redirected, decoded or added. */
-import { request as httpRequest } from 'node:http';
+import { type IncomingMessage, type OutgoingHttpHeaders, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 
 export interface RawRequest {
   readonly method?: string | undefined;

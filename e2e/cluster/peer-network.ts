@@ -7,8 +7,7 @@
  * its own delays. `testing/sim` tests lost, repeated and reordered messages.
  */
 import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
-import type { Server, Socket } from 'node:net';
+import { type Server, type Socket, connect, createServer } from 'node:net';
 
 export interface LinkCondition {
   /** Whether bytes in this direction are held back until the cut ends, as if every packet was lost and sent again. */

@@ -5,8 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { checkStatus } from '../nemesis/status-watch.ts';
 import type { RecordedOperation } from '../../testing/history/record.ts';
 import { mutate } from '../../testing/sim/mutant-simulation.ts';
-import { checkEvidence } from '../nemesis/checker.ts';
-import type { Evidence, Finding } from '../nemesis/checker.ts';
+import { type Evidence, type Finding, checkEvidence } from '../nemesis/checker.ts';
 import { PROCESS_MUTANTS } from '../nemesis/mutants.ts';
 
 const K = 'ns k';

@@ -5,12 +5,10 @@ import { cp, rename, rm } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { COMMAND_LEVEL_MAX, INHERITANCE_LEVEL, REVIEW_LEVEL } from '../../lib/contract/command-levels.ts';
 import { expectAllWritten } from '../cluster/convergence.ts';
-import { buildOfCommit, hasCommit, nextLevelBuild, PRE_RELEASE, RELEASES } from '../cluster/builds.ts';
-import type { Build } from '../cluster/builds.ts';
+import { type Build, PRE_RELEASE, RELEASES, buildOfCommit, hasCommit, nextLevelBuild } from '../cluster/builds.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { Load } from '../cluster/load.ts';
-import { PROGRAM } from '../cluster/node-process.ts';
-import type { NodeProcess } from '../cluster/node-process.ts';
+import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';
 
 /** `CONFMAN_UPGRADE_FROM` names other commits to start from. */

@@ -5,8 +5,7 @@ import type { RealCluster } from '../cluster/cluster.ts';
 import { contentsAtOneIndex } from '../cluster/content.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import type { Evidence, FinalAudit, FinalRevision, Finding } from './checker.ts';
-import { keyName } from './recorder.ts';
-import type { Recorder } from './recorder.ts';
+import { type Recorder, keyName } from './recorder.ts';
 import { OWN, SHARED } from './workload.ts';
 
 type Item = Readonly<Record<string, unknown>>;

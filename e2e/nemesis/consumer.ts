@@ -7,8 +7,7 @@ import type { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import type { SeededRandom } from '../cluster/seeded-random.ts';
 import { until } from '../cluster/until.ts';
-import { keyName } from './recorder.ts';
-import type { Recorder, WatchFilter, Watched } from './recorder.ts';
+import { type Recorder, type WatchFilter, type Watched, keyName } from './recorder.ts';
 
 /** Range of the time after which the consumer ends a stream. It is short, so that consumers continue often. */
 const STREAM_MS = { min: 300, max: 3_000 };

@@ -1,7 +1,6 @@
 /** Shows that the judgement of runs works: it must find every deliberate mistake. */
 import { buildMutant } from './build-mutant.ts';
-import { PROCESS_MUTANTS } from './mutants.ts';
-import type { ProcessMutant } from './mutants.ts';
+import { PROCESS_MUTANTS, type ProcessMutant } from './mutants.ts';
 import { runSeed } from './run.ts';
 
 /** @returns the rule that has found the mistake, and the number of the run; null if no run has found it */

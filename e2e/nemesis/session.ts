@@ -6,8 +6,7 @@ import type { RealCluster } from '../cluster/cluster.ts';
 import type { RawAnswer } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import type { SeededRandom } from '../cluster/seeded-random.ts';
-import { keyName } from './recorder.ts';
-import type { Recorder } from './recorder.ts';
+import { type Recorder, keyName } from './recorder.ts';
 
 const REQUEST_MS_MAX = 4_000;
 const WAIT = '1500ms';

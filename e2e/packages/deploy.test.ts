@@ -16,8 +16,7 @@ import { listenAddress } from '../../server/cli/commands/applications/probes/liv
 import { loadNodeSettings } from '../../server/libraries/config/load-node-settings.ts';
 import { parseDurationMs } from '../../server/libraries/config/units.ts';
 import { readKeyFile } from '../../server/libraries/encryption/key-file.ts';
-import { DEPLOY, documents, nodeEnvironment, podOf, podProcess, processOf } from './manifests.ts';
-import type { Resource } from './manifests.ts';
+import { DEPLOY, type Resource, documents, nodeEnvironment, podOf, podProcess, processOf } from './manifests.ts';
 
 const MODELS = { StatefulSet, Service, PodDisruptionBudget };
 type Model = new (data: Resource) => { validate: () => void };

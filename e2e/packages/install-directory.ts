@@ -1,6 +1,5 @@
 /** A place in which packages are installed: a folder with a space in its name, and a user who is not root. */
-import { execFileSync, spawn } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
   chmodSync,

@@ -6,9 +6,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ensureNode, OTHER_LINES } from '../../scripts/nodes.mjs';
 import { makePackages } from '../../scripts/package.mjs';
-import { startUp, InstallDirectory } from './install-directory.ts';
+import { InstallDirectory, type Up, startUp } from './install-directory.ts';
 import { Console } from './console.ts';
-import type { Up } from './install-directory.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const CONFMAN = 'project/node_modules/.bin/confman';

@@ -1,5 +1,4 @@
-import { expect } from '@playwright/test';
-import type { Locator, Page } from '@playwright/test';
+import { type Locator, type Page, expect } from '@playwright/test';
 import { paths } from '../../components/shell/paths.ts';
 
 /** One entry: editor, review, and what became of a save. */

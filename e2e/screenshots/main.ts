@@ -5,14 +5,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { Browser } from '@playwright/test';
-import { chromium } from '@playwright/test';
+import { type Browser, chromium } from '@playwright/test';
 import { systemChromium } from '../../scripts/browser.mjs';
 import { loadDemo, loadDemoReview } from '../../server/cli/commands/cluster/up/demo.ts';
 import { Api } from '../support/api.ts';
 import { Cluster } from '../support/cluster.ts';
-import type { Screenshot } from './pages.ts';
-import { PROD, SCREENSHOTS } from './pages.ts';
+import { PROD, SCREENSHOTS, type Screenshot } from './pages.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const FILE_BYTES_MAX = 200_000;

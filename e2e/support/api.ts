@@ -1,5 +1,4 @@
-import { createClient } from '../../lib/client/create-client.ts';
-import type { ConfmanClient } from '../../lib/client/create-client.ts';
+import { type ConfmanClient, createClient } from '../../lib/client/create-client.ts';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { Entry, Role } from '../../lib/contract/model.ts';
 import { historiesOf } from '../../lib/contract/token.ts';

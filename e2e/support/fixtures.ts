@@ -1,13 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { setTimeout } from 'node:timers/promises';
-import type { BrowserContext, Page } from '@playwright/test';
-import { expect, test as base } from '@playwright/test';
+import { type BrowserContext, type Page, expect, test as base } from '@playwright/test';
 import type axe from 'axe-core';
 import type { Role } from '../../lib/contract/model.ts';
 import { Api } from './api.ts';
-import type { ConsoleCluster } from './cluster.ts';
-import { Cluster } from './cluster.ts';
+import { Cluster, type ConsoleCluster } from './cluster.ts';
 import { expectDialogFits, MODAL } from './dialog-fit.ts';
 import { PagePool } from './page-pool.ts';
 import { uniqueName } from './names.ts';

@@ -1,5 +1,4 @@
-import { RealCluster } from '../cluster/cluster.ts';
-import type { RealClusterOptions } from '../cluster/cluster.ts';
+import { RealCluster, type RealClusterOptions } from '../cluster/cluster.ts';
 import { pagesAnswer } from './cluster.ts';
 import { test as base } from './fixtures.ts';
 

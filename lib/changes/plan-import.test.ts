@@ -1,10 +1,8 @@
 import { expect, test } from 'vitest';
-import { parseDocument } from '../values/documents.ts';
-import { planImport } from './plan-import.ts';
+import { type ImportFormat, parseDocument } from '../values/documents.ts';
+import { type ImportRow, type PlanOptions, planImport } from './plan-import.ts';
 import { suggestType } from '../values/suggest-type.ts';
 import type { Entry, EntryType } from '../contract/model.ts';
-import type { ImportFormat } from '../values/documents.ts';
-import type { ImportRow, PlanOptions } from './plan-import.ts';
 
 const about = { revision: 1, version: '1:1', createdAt: '', updatedAt: '', updatedBy: '', message: '' };
 const port: Entry = { namespace: 'shop', key: 'port', value: '80', type: 'number', ...about };

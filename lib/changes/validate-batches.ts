@@ -1,9 +1,8 @@
 /** Finds out which operations on a namespace the server refuses. Shared by the imports of the CLI and the console. */
 import { fitsInBatch, inBatches } from './batches.ts';
-import { isConfmanError } from '../client/errors.ts';
+import { type ConfmanError, isConfmanError } from '../client/errors.ts';
 import type { BatchOperation } from '../contract/schemas/entries.ts';
 import type { CoreClient } from '../client/core-client.ts';
-import type { ConfmanError } from '../client/errors.ts';
 import type { ConfirmedWriteOptions } from '../client/types.ts';
 
 /** Errors by key. Operations that were refused together share one error object. */

@@ -1,12 +1,11 @@
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import * as z from 'zod';
-import { createClient } from './create-client.ts';
+import { type ConfmanClient, createClient } from './create-client.ts';
 import { pause, systemEnvironment } from './environment.ts';
 import { isConfmanError } from './errors.ts';
 import { Session } from './session.ts';
 import { entry, failure } from './testing/samples.ts';
 import { problem, type Scripted, ScriptedServer, versioned } from './testing/scripted-server.ts';
-import type { ConfmanClient } from './create-client.ts';
 import type { Fetch } from './fetch.ts';
 import type { ClientOptions, Notice } from './types.ts';
 

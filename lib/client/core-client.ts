@@ -1,6 +1,6 @@
 import type { Exchange } from './exchange.ts';
-import { consoleEvents } from './console-events.ts';
-import { Listing } from './listing.ts';
+import { type ConsoleEvent, type EventsOptions, consoleEvents } from './console-events.ts';
+import { Listing, type PageOptions } from './listing.ts';
 import { query } from './request.ts';
 import { type NamespaceFilter, askingFor, isMeant } from './subtree.ts';
 import { ChangeRequests } from './resources/change-requests.ts';
@@ -16,8 +16,6 @@ import type { Session } from './session.ts';
 import type { AuditEvent, AuditList } from '../contract/schemas/audit.ts';
 import type { Entry, SearchPage } from '../contract/schemas/entries.ts';
 import type { AuditAction } from '../contract/model.ts';
-import type { ConsoleEvent, EventsOptions } from './console-events.ts';
-import type { PageOptions } from './listing.ts';
 import type { ReadOptions } from './types.ts';
 
 export interface SearchOptions extends ReadOptions, PageOptions {

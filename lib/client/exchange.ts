@@ -5,23 +5,19 @@ import { dropHistory, keepHistory, formatToken, parseToken } from '../contract/t
 import { withNamesInQuery } from '../contract/api-paths.ts';
 import { HISTORY_PROBLEMS } from '../contract/problem-types.ts';
 import { blamesEndpoint, defaultRetry, mayRetry, pauseBefore } from './backoff.ts';
-import { startDeadline } from './deadline.ts';
+import { type Deadline, startDeadline } from './deadline.ts';
 import { checkedEndpoints, checkedKey } from './checked-options.ts';
 import { Endpoints } from './endpoints.ts';
-import { pause, systemEnvironment } from './environment.ts';
+import { type Environment, pause, systemEnvironment } from './environment.ts';
 import { ConfmanError } from './errors.ts';
 import { explainDropped, explainsLess, withNoLeader } from './explain-failure.ts';
-import { attemptOnce, openStream } from './http.ts';
-import { acceptsCached, headersOf } from './request.ts';
+import { type Attempt, type HttpParts, type OpenStream, type RawAnswer, attemptOnce, openStream } from './http.ts';
+import { type Expecting, type ReadRequest, type Request, type WriteRequest, acceptsCached, headersOf } from './request.ts';
 import { Session } from './session.ts';
 import { mayHaveTakenEffect, RETRY_MS_MIN, WAIT_MS_DEFAULT, withUnknownOutcome } from './write-outcome.ts';
 import type { ProblemCode } from '../contract/problems.ts';
 import type { AnswerCache } from './cache.ts';
-import type { Deadline } from './deadline.ts';
-import type { Environment } from './environment.ts';
 import type { Fetch } from './fetch.ts';
-import type { Attempt, HttpParts, OpenStream, RawAnswer } from './http.ts';
-import type { Expecting, ReadRequest, Request, WriteRequest } from './request.ts';
 import type { Answer, ClientOptions, CloseOptions, Notice, RetryPolicy, Timeouts } from './types.ts';
 
 const defaultTimeouts: Timeouts = { totalMs: 30_000, attemptMs: 10_000, beforeCacheMs: 3000, streamIdleMs: 16_000 };

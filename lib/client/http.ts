@@ -1,12 +1,10 @@
 /** Makes one attempt over HTTP: sends the request, follows redirects, reads the answer, and adds its token to the session. */
 import { hidePasswords } from '../kernel/hide-passwords.ts';
-import { errorOfAnswer, ConfmanError, foreignResponse, parseObject } from './errors.ts';
+import { ConfmanError, type ConfmanErrorDetails, errorOfAnswer, foreignResponse, parseObject } from './errors.ts';
 import { retryAfter } from './backoff.ts';
-import { startDeadline } from './deadline.ts';
+import { type Deadline, startDeadline } from './deadline.ts';
 import { metaOfAnswer } from './meta.ts';
-import type { Deadline } from './deadline.ts';
 import type { Environment } from './environment.ts';
-import type { ConfmanErrorDetails } from './errors.ts';
 import type { Fetch, FetchAnswer, FetchInit } from './fetch.ts';
 import type { Session } from './session.ts';
 import type { Answer, Notice } from './types.ts';

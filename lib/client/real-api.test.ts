@@ -2,10 +2,9 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import * as z from 'zod';
 import { startTestApis } from '../../server/features/testing/test-api.ts';
-import { createClient } from './create-client.ts';
+import { type ConfmanClient, createClient } from './create-client.ts';
 import { undiciFetch } from './node/undici-fetch.ts';
 import { problem } from './testing/scripted-server.ts';
-import type { ConfmanClient } from './create-client.ts';
 import type { Notice } from './types.ts';
 
 const apis = startTestApis({ nodes: ['n1', 'n2', 'n3'] });

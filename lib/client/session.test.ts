@@ -1,8 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { formatToken } from '../contract/token.ts';
-import { Session } from './session.ts';
-import type { SessionState } from './session.ts';
+import { Session, type SessionState } from './session.ts';
 
 const cluster = 'aaaaaaaa.00000001';
 const restored = 'aaaaaaaa.00000002';

@@ -1,15 +1,15 @@
 /** A session contains the versions that the caller has seen or written, so that no later read is older. */
 import {
+  TOKEN_ELEMENTS_MAX,
+  type Token,
+  TokenError,
   dropHistory,
   formatBareToken,
   formatToken,
   keepHistory,
   mergeTokens,
   parseToken,
-  TOKEN_ELEMENTS_MAX,
-  TokenError,
 } from '../contract/token.ts';
-import type { Token } from '../contract/token.ts';
 
 /** A session as plain data, to be stored or handed to another process. */
 export interface SessionState {

@@ -1,10 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { createClient } from './create-client.ts';
+import { type ConfmanClient, createClient } from './create-client.ts';
 import { systemEnvironment } from './environment.ts';
-import { eventText, problem, ScriptedServer, versioned } from './testing/scripted-server.ts';
+import { type Scripted, ScriptedServer, eventText, problem, versioned } from './testing/scripted-server.ts';
 import type { ServerResponse } from 'node:http';
-import type { ConfmanClient } from './create-client.ts';
-import type { Scripted } from './testing/scripted-server.ts';
 import type { ClientOptions } from './types.ts';
 import type { WatchItem, WatchOptions } from './watch.ts';
 

@@ -1,18 +1,15 @@
 /** Watches for changes without end, over broken connections and failing nodes. Each change arrives exactly once. */
 import { HISTORY_PROBLEMS } from '../contract/problem-types.ts';
-import { formatToken, mergeTokens, parseToken, TokenError } from '../contract/token.ts';
+import { type Token, TokenError, formatToken, mergeTokens, parseToken } from '../contract/token.ts';
 import { pauseBefore } from './backoff.ts';
-import { startDeadline } from './deadline.ts';
+import { type Deadline, startDeadline } from './deadline.ts';
 import { pause } from './environment.ts';
 import { ConfmanError, staleReplicaError } from './errors.ts';
 import { query } from './request.ts';
-import { readEvents } from './sse.ts';
+import { type ServerEvent, readEvents } from './sse.ts';
 import { type NamespaceFilter, askingFor, isMeant } from './subtree.ts';
-import type { Token } from '../contract/token.ts';
 import type { WatchBookmark, WatchCompacted, WatchEvent } from '../contract/schemas/audit.ts';
-import type { Deadline } from './deadline.ts';
 import type { Exchange } from './exchange.ts';
-import type { ServerEvent } from './sse.ts';
 import type { ReadOptions } from './types.ts';
 import type { RolloutEvent } from '../contract/schemas/rollouts.ts';
 

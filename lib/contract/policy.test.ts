@@ -1,9 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { matchesPattern } from './patterns.ts';
-import { isOwnKey, policyInForce } from './policy.ts';
+import { type PolicyContent, isOwnKey, policyInForce } from './policy.ts';
 import { isSecretKey } from './secrets.ts';
-import type { PolicyContent } from './policy.ts';
 
 describe('a pattern', () => {
   test('takes * within a segment, ** anywhere, and all else as it is', () => {

@@ -1,7 +1,17 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { TOKEN_BYTES_MAX, TokenError, dropHistory, formatBareToken, formatToken, historiesOf, mergeTokens, parseToken } from './token.ts';
-import type { Token, TokenElement } from './token.ts';
+import {
+  TOKEN_BYTES_MAX,
+  type Token,
+  type TokenElement,
+  TokenError,
+  dropHistory,
+  formatBareToken,
+  formatToken,
+  historiesOf,
+  mergeTokens,
+  parseToken,
+} from './token.ts';
 
 function faultOf(text: string): TokenError {
   try {

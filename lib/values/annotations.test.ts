@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseDocument, writeDocument } from './documents.ts';
-import type { ImportFormat } from './documents.ts';
+import { type ImportFormat, parseDocument, writeDocument } from './documents.ts';
 import type { ParsedEntry } from './entry.ts';
 
 const ENTRIES: readonly ParsedEntry[] = [

@@ -1,6 +1,5 @@
 /** Comments that an import reads: descriptions, and the marks (annotations, for users) that state keys, types and values. */
-import { ENTRY_TYPES } from '../contract/model.ts';
-import type { EntryType } from '../contract/model.ts';
+import { ENTRY_TYPES, type EntryType } from '../contract/model.ts';
 import { textFault } from '../contract/names.ts';
 import { isSecretKey } from '../contract/secrets.ts';
 import type { OnNote, ParsedEntry } from './entry.ts';

@@ -1,11 +1,9 @@
 /** Reads and writes documents that hold many entries: exports, and plain maps of keys to values. */
-import { ENTRY_TYPES } from '../contract/model.ts';
-import type { EntryType } from '../contract/model.ts';
+import { ENTRY_TYPES, type EntryType } from '../contract/model.ts';
 import { checkValue } from './check-value.ts';
 import type { DocumentNote, OnNote, ParsedEntry } from './entry.ts';
 import { writeEnv, readEnv } from './env.ts';
-import { faultAt, isFault } from './fault.ts';
-import type { ValueFault } from './fault.ts';
+import { type ValueFault, faultAt, isFault } from './fault.ts';
 import { typeOfFile } from './file-type.ts';
 import { jsonEntries } from './json-entries.ts';
 import { withoutComments } from './json.ts';

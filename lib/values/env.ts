@@ -1,9 +1,7 @@
 /** Reads and writes `.env` files as shells, Node.js, dotenv and Compose do. Where these disagree, a value is never cut or executed. */
 import type { OnNote, ParsedEntry } from './entry.ts';
-import { expandReferences } from './env-references.ts';
-import type { Expanded } from './env-references.ts';
-import { markedEntry, readComments, WARNING, writeComments } from './annotations.ts';
-import type { Mark } from './annotations.ts';
+import { type Expanded, expandReferences } from './env-references.ts';
+import { type Mark, WARNING, markedEntry, readComments, writeComments } from './annotations.ts';
 import { isSection, sectionFault } from './whole-file.ts';
 
 const NAME = /[^\S\n]*(?:export[^\S\n]+)?(\w[\w.\-/]*)[^\S\n]*=/y;

@@ -1,5 +1,4 @@
-import { readJson } from './json.ts';
-import type { JsonTokenKind } from './json.ts';
+import { type JsonTokenKind, readJson } from './json.ts';
 
 /** Levels that are indented. Deeper ones are not, so that the result does not grow with the square of the depth. */
 const INDENTED_LEVELS_MAX = 100;

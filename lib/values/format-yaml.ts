@@ -1,6 +1,5 @@
 /** Formats YAML: only indentation and the spaces between tokens and at line ends change. */
-import { isScalar, visit } from 'yaml';
-import type { CST } from 'yaml';
+import { type CST, isScalar, visit } from 'yaml';
 import { isFault } from './fault.ts';
 import { composeYaml, parseYaml } from './yaml.ts';
 

@@ -1,10 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { parseDocument, TRANSFER_FORMATS, writeDocument, writePlainDocument } from './documents.ts';
+import { type ImportFormat, TRANSFER_FORMATS, parseDocument, writeDocument, writePlainDocument } from './documents.ts';
 import { readEnv } from './env.ts';
 import { readIni } from './ini/ini.ts';
-import type { ImportFormat } from './documents.ts';
 
 /** Returns `line key=value` for each entry, or the error. */
 async function read(format: ImportFormat, text: string, separator: string | null = '/'): Promise<readonly string[] | string> {

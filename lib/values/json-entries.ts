@@ -1,11 +1,9 @@
 /** Reads the entries of a JSON object, with their values as they are written in it. */
 import { KEY_CHARS_MAX } from '../contract/names.ts';
 import { lineFinder } from './fault.ts';
-import { formatJson, jsonChildren, jsonMembers } from './format-json.ts';
-import { childKey, flattens } from './shape.ts';
+import { type JsonMember, formatJson, jsonChildren, jsonMembers } from './format-json.ts';
+import { type Shape, childKey, flattens } from './shape.ts';
 import type { ParsedEntry } from './entry.ts';
-import type { JsonMember } from './format-json.ts';
-import type { Shape } from './shape.ts';
 
 /** Returns the entries of an object; null if the text is not one. */
 export function jsonEntries(text: string, shape: Shape): readonly ParsedEntry[] | null {

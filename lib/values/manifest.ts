@@ -2,8 +2,7 @@
  * Reads and writes `.confman.json`, which an export puts at the top of the folder. It holds facts that the names and contents of the files
  * do not show.
  */
-import { ENTRY_TYPES } from '../contract/model.ts';
-import type { EntryType } from '../contract/model.ts';
+import { ENTRY_TYPES, type EntryType } from '../contract/model.ts';
 import { typeOfName } from './file-type.ts';
 
 export const MANIFEST_NAME = '.confman.json';

@@ -3,13 +3,11 @@ import { isDeepStrictEqual } from 'node:util';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parse as parseYaml } from 'yaml';
-import { parseDocument, writeDocument } from './documents.ts';
+import { type ImportFormat, parseDocument, writeDocument } from './documents.ts';
 import { writeStructured } from './structured/structured.ts';
-import { bash, configparser, gitConfig, javaProperties, mysqlOptions, phpIni, pyYaml, tomllib } from './testing/parsers.ts';
-import type { ImportFormat } from './documents.ts';
+import { type Parser, bash, configparser, gitConfig, javaProperties, mysqlOptions, phpIni, pyYaml, tomllib } from './testing/parsers.ts';
 import type { ParsedEntry } from './entry.ts';
 import type { IniDialect, Shape } from './shape.ts';
-import type { Parser } from './testing/parsers.ts';
 
 const sample = <T>(arbitrary: fc.Arbitrary<T>, numRuns: number): readonly T[] => fc.sample(arbitrary, { seed: 7, numRuns });
 const oneOf = (...texts: readonly string[]): fc.Arbitrary<string> => fc.constantFrom(...texts);

@@ -1,7 +1,6 @@
 /** Checks values of every type but YAML, whose parser is too large for the console's first load. */
 import type { EntryType } from '../contract/model.ts';
-import { faultAt } from './fault.ts';
-import type { ValueFault } from './fault.ts';
+import { type ValueFault, faultAt } from './fault.ts';
 import { readJson } from './json.ts';
 
 export const JSON_NUMBER = /^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?$/;

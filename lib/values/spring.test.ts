@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseDocument } from './documents.ts';
-import type { ImportFormat } from './documents.ts';
+import { type ImportFormat, parseDocument } from './documents.ts';
 
 /** Returns `key=value` of each entry and the notes, or the error. */
 async function read(format: ImportFormat, text: string, profiles: string): Promise<readonly string[] | string> {

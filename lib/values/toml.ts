@@ -1,12 +1,10 @@
 /** Reads the entries of a TOML document. Numbers and dates keep their digits; tables and arrays become JSON. */
-import { getStaticTOMLValue, ParseError, parseTOML } from 'toml-eslint-parser';
+import { type AST, ParseError, getStaticTOMLValue, parseTOML } from 'toml-eslint-parser';
 import { faultAt } from './fault.ts';
 import { jsonValue } from './json-entries.ts';
 import { JSON_NUMBER } from './plain-fault.ts';
-import { childKey, flattens } from './shape.ts';
-import type { AST } from 'toml-eslint-parser';
+import { type Shape, childKey, flattens } from './shape.ts';
 import type { ParsedEntry } from './entry.ts';
-import type { Shape } from './shape.ts';
 
 /** A table (children by name), an array (children by index) or a scalar. */
 interface Item {

@@ -1,15 +1,11 @@
 /** Reads the entries of a YAML document, with their values as they are written in it. */
-import { isAlias, isCollection, isMap, isScalar, isSeq, visit } from 'yaml';
-import type { Node, Pair, Scalar, YAMLMap, YAMLSeq } from 'yaml';
+import { type Node, type Pair, type Scalar, type YAMLMap, type YAMLSeq, isAlias, isCollection, isMap, isScalar, isSeq, visit } from 'yaml';
 import type { ParsedEntry } from './entry.ts';
-import { faultAt, isFault, lineFinder } from './fault.ts';
-import type { ValueFault } from './fault.ts';
+import { type ValueFault, faultAt, isFault, lineFinder } from './fault.ts';
 import { JSON_NUMBER } from './plain-fault.ts';
-import { childKey, flattens } from './shape.ts';
-import type { Shape } from './shape.ts';
+import { type Shape, childKey, flattens } from './shape.ts';
 import { documentsFault } from './whole-file.ts';
-import { composeYaml, YAML_LEVELS_MAX } from './yaml.ts';
-import type { YamlDocument } from './yaml.ts';
+import { YAML_LEVELS_MAX, type YamlDocument, composeYaml } from './yaml.ts';
 import { yamlString } from './yaml-text.ts';
 
 /** Limit on the text copied for aliases, which could make a document many times as long. */

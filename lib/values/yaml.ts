@@ -1,8 +1,6 @@
 /** Parses YAML 1.2 by its source, to check it and to keep scalars as they are written. */
-import { Composer, isAlias, isNode, isScalar, Lexer, Parser, visit } from 'yaml';
-import type { CST, Document, Node } from 'yaml';
-import { faultAt, isFault } from './fault.ts';
-import type { ValueFault } from './fault.ts';
+import { type CST, Composer, type Document, Lexer, type Node, Parser, isAlias, isNode, isScalar, visit } from 'yaml';
+import { type ValueFault, faultAt, isFault } from './fault.ts';
 
 /** Deepest nesting that is accepted: far more than people write, and safe for the stack of every parser. */
 export const YAML_LEVELS_MAX = 100;

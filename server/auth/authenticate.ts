@@ -3,14 +3,11 @@ import type { LogPosition } from '../../lib/contract/model.ts';
 import type { ApiKeyRow } from '../state/types.ts';
 import type { KeyTable } from './key-table.ts';
 import type { People, PersonFound } from './people.ts';
-import { limitedTo, summaryOf } from './principal.ts';
-import type { Grant, Principal } from './principal.ts';
+import { type Grant, type Principal, limitedTo, summaryOf } from './principal.ts';
 import type { RuleTable } from './rule-table.ts';
 import { hashSecret, isBackupOnly, isKeySecret, sameHash } from './secret.ts';
-import { cookieValue, sessionCookieName } from './session-cookie.ts';
-import type { SessionClaims, SessionSealer } from './session-cookie.ts';
-import { isToken } from './workload-tokens.ts';
-import type { VerifiedToken, WorkloadTokens } from './workload-tokens.ts';
+import { type SessionClaims, type SessionSealer, cookieValue, sessionCookieName } from './session-cookie.ts';
+import { type VerifiedToken, type WorkloadTokens, isToken } from './workload-tokens.ts';
 
 /** Credentials that a request carries. */
 export interface Credentials {

@@ -3,8 +3,7 @@
  * while.
  */
 import { readFileSync } from 'node:fs';
-import { createLocalJWKSet, errors } from 'jose';
-import type { CryptoKey, JSONWebKeySet, JWK, JWSHeaderParameters } from 'jose';
+import { type CryptoKey, type JSONWebKeySet, type JWK, type JWSHeaderParameters, createLocalJWKSet, errors } from 'jose';
 import type { TrustedIssuer } from './trusted-issuers.ts';
 import { isTrustworthyUrl } from './trustworthy-url.ts';
 

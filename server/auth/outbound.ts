@@ -1,7 +1,6 @@
 /** HTTP requests to identity providers and token issuers. */
 import { readFileSync } from 'node:fs';
-import { EnvHttpProxyAgent, fetch } from 'undici';
-import type { RequestInit } from 'undici';
+import { EnvHttpProxyAgent, type RequestInit, fetch } from 'undici';
 import { trustOf } from '../../lib/client/node/certificate-authorities.ts';
 
 const RESPONSE_BYTES_MAX = 1024 * 1024;

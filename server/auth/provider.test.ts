@@ -1,8 +1,7 @@
 /** Checks that a provider's answer counts only if it is authentic, current and meant for this client. */
 import { SignJWT } from 'jose';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { Provider } from './provider.ts';
-import type { Vouched } from './provider.ts';
+import { Provider, type Vouched } from './provider.ts';
 import { TestIssuer } from './testing/test-issuer.ts';
 
 const SECRETS = { state: 'a-state', nonce: 'a-nonce', verifier: 'a-verifier-of-at-least-43-characters-0123456789' };

@@ -5,8 +5,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import * as oidc from 'openid-client';
 import type { OidcSettings } from './oidc-settings.ts';
-import { claimOf } from './access-rules.ts';
-import type { Claims } from './access-rules.ts';
+import { type Claims, claimOf } from './access-rules.ts';
 import { ProviderError } from './provider-error.ts';
 import { fetchFromIssuer } from './outbound.ts';
 

@@ -2,8 +2,7 @@
 import { AccessRule } from '../../lib/contract/schemas/people.ts';
 import type { Engine } from '../engine/types.ts';
 import type { DocumentRow } from '../state/types.ts';
-import { grantsOf, namedUsers } from './access-rules.ts';
-import type { Claims } from './access-rules.ts';
+import { type Claims, grantsOf, namedUsers } from './access-rules.ts';
 import type { Grant } from './principal.ts';
 import { LOCAL_ISSUER } from '../../lib/contract/users.ts';
 

@@ -2,10 +2,8 @@
  * Verifies tokens that platforms give to their workloads: Kubernetes service accounts, jobs of GitHub Actions and GitLab CI, SPIFFE.
  * Verified tokens are cached until they expire, so a read with a known token needs no promise. Tokens are never logged.
  */
-import { decodeJwt, decodeProtectedHeader, errors, jwtVerify } from 'jose';
-import type { JWTPayload, JWTVerifyGetKey } from 'jose';
-import { claimOf, isSame } from './access-rules.ts';
-import type { Claims } from './access-rules.ts';
+import { type JWTPayload, type JWTVerifyGetKey, decodeJwt, decodeProtectedHeader, errors, jwtVerify } from 'jose';
+import { type Claims, claimOf, isSame } from './access-rules.ts';
 import { IssuerKeys, KeysUnavailable } from './issuer-keys.ts';
 import { hashSecret } from './secret.ts';
 import { subjectId } from './subject-id.ts';

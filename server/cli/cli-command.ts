@@ -1,5 +1,4 @@
-import { Command } from 'commander';
-import type { ErrorOptions, ParseOptions } from 'commander';
+import { Command, type ErrorOptions, type ParseOptions } from 'commander';
 import { withoutValues } from './hidden-values.ts';
 import { optionHint } from './option-hint.ts';
 import { separateProgram } from './run-arguments.ts';

@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { eventText, problem } from '../../lib/client/testing/scripted-server.ts';
 import { apiKey, TestNode } from './testing/test-node.ts';
-import { TestWorkspace } from './testing/test-io.ts';
-import type { Ended, TestProcess } from './testing/test-io.ts';
+import { type Ended, type TestProcess, TestWorkspace } from './testing/test-io.ts';
 import type { ProblemCode } from '../../lib/contract/problems.ts';
 
 let api: TestNode;

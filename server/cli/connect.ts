@@ -1,25 +1,22 @@
 /** Creates the client of a command from the settings, the defaults of a local cluster, and the versions that earlier commands have seen. */
 import { join } from 'node:path';
-import { createClient } from '../../lib/client/create-client.ts';
+import { type ConfmanClient, createClient } from '../../lib/client/create-client.ts';
 import { readFileIfAny } from '../../lib/client/node/atomic-file.ts';
 import { authoritiesIn } from '../../lib/client/node/certificate-authorities.ts';
 import { tokenIn } from '../../lib/client/node/token-file.ts';
 import { httpFetch } from '../../lib/client/node/http-fetch.ts';
-import { clientTable } from '../libraries/config/client-table.ts';
+import { type OutputFormat, clientTable } from '../libraries/config/client-table.ts';
 import { readGeneratedSecret } from '../libraries/config/generated-secret.ts';
 import { allSettingNames } from '../libraries/config/setting-names.ts';
-import { resolveSettings } from '../libraries/config/sources.ts';
+import { type Resolved, resolveSettings } from '../libraries/config/sources.ts';
 import { isLoopback } from '../libraries/config/units.ts';
 import { forwardingReads } from './forward-reads.ts';
 import { followingKeyFile } from './key-file.ts';
 import { CookieJar, savedLogin } from './saved-logins.ts';
 import { historyOfToken, StateFile, stateFilePath } from './state-file.ts';
-import type { ConfmanClient } from '../../lib/client/create-client.ts';
 import type { Fetch } from '../../lib/client/fetch.ts';
 import type { ClientOptions, Notice, ReadOptions, WriteOptions } from '../../lib/client/types.ts';
-import type { OutputFormat } from '../libraries/config/client-table.ts';
 import type { Values } from '../libraries/config/setting.ts';
-import type { Resolved } from '../libraries/config/sources.ts';
 import type { Run } from './declaration.ts';
 import type { CommandKind } from './help/global-options.ts';
 import type { Io } from './io.ts';

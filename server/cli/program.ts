@@ -1,5 +1,5 @@
 /** Composes the program from the declarations of all features. */
-import { Option } from 'commander';
+import { type Command, Option } from 'commander';
 import { clientTable } from '../libraries/config/client-table.ts';
 import { COMMAND } from '../libraries/config/command-name.ts';
 import { CliCommand, refuseSubcommand } from './cli-command.ts';
@@ -18,13 +18,11 @@ import { shardCommands } from './commands/shards/commands.ts';
 import { webhookCommands } from './commands/webhooks/commands.ts';
 import { UsageError } from './exit.ts';
 import { addHelp } from './help/add-help.ts';
-import { listCommands } from './help/list-commands.ts';
+import { type CommandInfo, listCommands } from './help/list-commands.ts';
 import { unhideValue } from './hidden-values.ts';
 import { commaSeparated, optionText } from './shared-options.ts';
-import type { Command } from 'commander';
 import type { Flags } from './connect.ts';
 import type { CommandDeclaration, Declaration, GroupDeclaration, Run } from './declaration.ts';
-import type { CommandInfo } from './help/list-commands.ts';
 import type { Io } from './io.ts';
 
 /** In the order of the completion scripts, and of each section of the help. */

@@ -7,9 +7,8 @@ import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import { makeDirectory } from '../../lib/client/node/make-directory.ts';
 import { readFileIfAny, replaceFile } from '../../lib/client/node/atomic-file.ts';
-import { Session } from '../../lib/client/session.ts';
+import { Session, type SessionState } from '../../lib/client/session.ts';
 import { formatToken, isHistory, parseToken, TokenError } from '../../lib/contract/token.ts';
-import type { SessionState } from '../../lib/client/session.ts';
 import { CommandError } from './exit.ts';
 
 interface StateDocument {

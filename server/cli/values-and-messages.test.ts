@@ -5,8 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { builtPrograms } from './testing/built-cli.ts';
 import { apiKey, TestNode } from './testing/test-node.ts';
-import { TestWorkspace } from './testing/test-io.ts';
-import type { Ended, TestProcess } from './testing/test-io.ts';
+import { type Ended, type TestProcess, TestWorkspace } from './testing/test-io.ts';
 
 let api: TestNode;
 let bed: TestWorkspace;

@@ -1,6 +1,5 @@
 /** Runs a command with a client, and afterwards saves the versions that it has seen, even if it failed. */
-import { connect } from './connect.ts';
-import type { Connection } from './connect.ts';
+import { type Connection, connect } from './connect.ts';
 import type { Run } from './declaration.ts';
 
 export async function withClient<T>(run: Run, work: (connection: Connection) => Promise<T>): Promise<T> {

@@ -2,9 +2,8 @@
  * Formats output as YAML. This is a separate module, because a bundle cannot provide the named exports of a package in the older module
  * format to `import()`.
  */
-import { stringify as stringifyYaml } from 'yaml';
+import { type ScalarTag, type Tags, stringify as stringifyYaml } from 'yaml';
 import { yamlString } from '../../lib/values/yaml-text.ts';
-import type { ScalarTag, Tags } from 'yaml';
 
 const TEXT_TAG = 'tag:yaml.org,2002:str';
 /**

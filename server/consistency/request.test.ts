@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { formatToken } from '../../lib/contract/token.ts';
-import { ParameterFault, checkWait, parseConsistency } from './request.ts';
-import type { RawConsistency } from './request.ts';
+import { ParameterFault, type RawConsistency, checkWait, parseConsistency } from './request.ts';
 
 const NONE: RawConsistency = { minVersion: undefined, mode: undefined, maxWait: undefined, onTimeout: undefined, node: undefined };
 

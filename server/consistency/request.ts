@@ -2,13 +2,10 @@
  * Reads the consistency parameters of a request, from headers or from the query. A value that is not clear is a fault, and the message
  * names the valid ones. Nothing is guessed.
  */
-import { MAX_WAIT_MS_MAX, ON_TIMEOUT } from '../../lib/contract/headers.ts';
-import type { OnTimeout } from '../../lib/contract/headers.ts';
-import { CONSISTENCY_MODES } from '../../lib/contract/model.ts';
-import type { ConsistencyMode } from '../../lib/contract/model.ts';
+import { MAX_WAIT_MS_MAX, ON_TIMEOUT, type OnTimeout } from '../../lib/contract/headers.ts';
+import { CONSISTENCY_MODES, type ConsistencyMode } from '../../lib/contract/model.ts';
 import { nodeIdFault } from '../../lib/contract/names.ts';
-import { EMPTY_TOKEN, TokenError, formatToken, mergeTokens, parseToken } from '../../lib/contract/token.ts';
-import type { Token } from '../../lib/contract/token.ts';
+import { EMPTY_TOKEN, type Token, TokenError, formatToken, mergeTokens, parseToken } from '../../lib/contract/token.ts';
 
 export interface ConsistencyRequest {
   /** Merged version token; empty if no version is asked for. Elements `0:0` are left out, because they ask for nothing. */

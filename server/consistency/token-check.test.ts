@@ -1,8 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { parseToken } from '../../lib/contract/token.ts';
-import type { TokenElement } from '../../lib/contract/token.ts';
-import { checkApplied, checkHistory } from './token-check.ts';
-import type { Ancestry, TermAt } from './token-check.ts';
+import { type TokenElement, parseToken } from '../../lib/contract/token.ts';
+import { type Ancestry, type TermAt, checkApplied, checkHistory } from './token-check.ts';
 
 const CLUSTER = 'c0ffee00';
 const ANCESTRY: Ancestry = {

@@ -1,9 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { parseToken } from '../../lib/contract/token.ts';
-import type { TokenElement } from '../../lib/contract/token.ts';
+import { type TokenElement, parseToken } from '../../lib/contract/token.ts';
 import type { TermAt } from './token-check.ts';
-import { afterEvent, beyondCommit, isCommitted } from './waiter.ts';
-import type { Waiter, WaiterEvent } from './waiter.ts';
+import { type Waiter, type WaiterEvent, afterEvent, beyondCommit, isCommitted } from './waiter.ts';
 
 const HISTORY = 'c0ffee00.00000001';
 const termAt: TermAt = (index) => (index < 10 ? 'below-floor' : 5);

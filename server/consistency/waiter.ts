@@ -9,8 +9,7 @@
  * order. Each group has one counter, from which waiters and questions draw them.
  */
 import type { TokenElement } from '../../lib/contract/token.ts';
-import { checkApplied } from './token-check.ts';
-import type { Refusal, TermAt } from './token-check.ts';
+import { type Refusal, type TermAt, checkApplied } from './token-check.ts';
 
 export interface Waiter {
   readonly element: TokenElement;

@@ -1,8 +1,7 @@
 /** Answers requests that could not be parsed as HTTP or arrived too slowly. For a server's `clientError` event. */
 import { randomUUID } from 'node:crypto';
 import type { Duplex } from 'node:stream';
-import { PROBLEMS } from '../../lib/contract/problems.ts';
-import type { ProblemCode } from '../../lib/contract/problems.ts';
+import { PROBLEMS, type ProblemCode } from '../../lib/contract/problems.ts';
 import { HEADERS_BYTES_MAX } from './limits.ts';
 import { PROBLEM_TYPE, problemOf } from './problem-body.ts';
 

@@ -1,7 +1,6 @@
 /** The Fastify application that serves a table of routes. */
 import type { IncomingMessage } from 'node:http';
-import Fastify, { LogController } from 'fastify';
-import type { FastifyInstance } from 'fastify';
+import Fastify, { type FastifyInstance, LogController } from 'fastify';
 import { withNamesInPath } from '../../lib/contract/api-paths.ts';
 import type { RelayAnswer, RelayRequest } from '../engine/types.ts';
 import { ServiceError } from '../services/errors.ts';

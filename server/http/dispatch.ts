@@ -6,13 +6,11 @@ import { ClientGone, LeaderForward, LeaderRedirect, ServiceError } from '../serv
 import type { ApiReply, ApiRequest } from './exchange.ts';
 import type { Answer, Body } from './response.ts';
 import { relayTo, unreachable } from './relay.ts';
-import { checkParams, consistencyOf, goneSignal, header, queryOf, restrictedOf, toWriteCall } from './request-context.ts';
-import type { Caller } from './request-context.ts';
+import { type Caller, checkParams, consistencyOf, goneSignal, header, queryOf, restrictedOf, toWriteCall } from './request-context.ts';
 import type { RawQuery } from './query-string.ts';
 import { checkBody, parseJson } from './request-body.ts';
 import { sendAnswer, sendProblem, sendRedirect } from './respond.ts';
-import type { AnyRoute, ParameterName, RouteContext, ApiRoute } from './route.ts';
-import { parametersOf } from './route.ts';
+import { type AnyRoute, type ApiRoute, type ParameterName, type RouteContext, parametersOf } from './route.ts';
 import type { ApiRuntime } from './runtime.ts';
 import { fallbackOf, outcomeOf } from './lagging.ts';
 import { changedCaller, whileAuthorized } from '../services/reauthorize.ts';

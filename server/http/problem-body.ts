@@ -1,11 +1,9 @@
 /** Errors as `application/problem+json` (RFC 9457). */
-import { PROBLEMS, problemType } from '../../lib/contract/problems.ts';
-import type { ProblemCode } from '../../lib/contract/problems.ts';
+import { PROBLEMS, type ProblemCode, problemType } from '../../lib/contract/problems.ts';
 import type { Problem } from '../../lib/contract/schemas/problem.ts';
 import { ParameterFault } from '../consistency/request.ts';
 import { ReplicaUnavailableError } from '../engine/types.ts';
-import { ServiceError, asServiceError } from '../services/errors.ts';
-import type { ProblemExtras } from '../services/errors.ts';
+import { type ProblemExtras, ServiceError, asServiceError } from '../services/errors.ts';
 
 export const PROBLEM_TYPE = 'application/problem+json; charset=utf-8';
 

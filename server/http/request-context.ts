@@ -9,13 +9,11 @@ import { keyFault, namespaceFault } from '../../lib/contract/names.ts';
 import type { LogPosition } from '../../lib/contract/model.ts';
 import type { Principal } from '../auth/principal.ts';
 import { type ClockValue, parseClock } from '../clock/hlc.ts';
-import { ParameterFault, parseConsistency } from '../consistency/request.ts';
-import type { ConsistencyRequest } from '../consistency/request.ts';
+import { type ConsistencyRequest, ParameterFault, parseConsistency } from '../consistency/request.ts';
 import type { Call, WriteCall } from '../services/call.ts';
 import { ServiceError } from '../services/errors.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
-import { NO_QUERY } from './query-string.ts';
-import type { RawQuery } from './query-string.ts';
+import { NO_QUERY, type RawQuery } from './query-string.ts';
 import type { AnyRoute, ParameterName } from './route.ts';
 
 /** The authenticated caller of a request. */

@@ -9,11 +9,9 @@ import type { ApiReply, ApiRequest } from './exchange.ts';
 import type { Answer } from './response.ts';
 import { encodeLines, pumpStream, sendEvents } from './event-stream.ts';
 import { PROBLEM_TYPE, problemOf, toServiceError } from './problem-body.ts';
-import type { Caller } from './request-context.ts';
-import { header } from './request-context.ts';
+import { type Caller, header } from './request-context.ts';
 import type { ApiRuntime } from './runtime.ts';
-import { commonHeaders } from './version-headers.ts';
-import type { AnswerFacts, HeaderList } from './version-headers.ts';
+import { type AnswerFacts, type HeaderList, commonHeaders } from './version-headers.ts';
 
 const REPLAYED = HEADERS.idempotentReplayed.toLowerCase();
 const VARY = 'Accept, Authorization, X-Api-Key, Cookie, X-Confman-Min-Version, X-Confman-Consistency';

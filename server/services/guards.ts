@@ -1,6 +1,5 @@
 /** Checks of the caller's rights. Every service calls one before anything else. */
-import { hasRight, mayAdminister, mayIn } from '../auth/principal.ts';
-import type { Principal, Right } from '../auth/principal.ts';
+import { type Principal, type Right, hasRight, mayAdminister, mayIn } from '../auth/principal.ts';
 import { ServiceError } from './errors.ts';
 
 /** Describes the caller in an error. Only a key that stands for itself is called a key, not a person or workload. */

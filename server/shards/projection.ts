@@ -1,5 +1,4 @@
-import type { Token, TokenElement } from '../../lib/contract/token.ts';
-import { REGISTRY_GROUP } from '../../lib/contract/token.ts';
+import { REGISTRY_GROUP, type Token, type TokenElement } from '../../lib/contract/token.ts';
 import { covers } from './range.ts';
 import type { LedgerRow } from './types.ts';
 

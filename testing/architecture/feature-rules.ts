@@ -1,6 +1,5 @@
 /** Rules for feature folders. Imports of types and dynamic imports count. Tests and their fixtures may import anything. */
-import { FEATURE_NAMES, featureOf, RUNTIMES } from './features.ts';
-import type { Runtime } from './features.ts';
+import { FEATURE_NAMES, RUNTIMES, type Runtime, featureOf } from './features.ts';
 import type { ImportEdge } from './import-graph.ts';
 import type { Rule, Subject, Violation } from './rule.ts';
 import { isTest } from './source-tree.ts';

@@ -1,9 +1,7 @@
 import { posix } from 'node:path';
 
-import type { ImportSite, ParsedFile } from './parse.ts';
-import { parseFile } from './parse.ts';
-import type { SourceTree } from './source-tree.ts';
-import { isCode } from './source-tree.ts';
+import { type ImportSite, type ParsedFile, parseFile } from './parse.ts';
+import { type SourceTree, isCode } from './source-tree.ts';
 
 /** An import and the file to which it leads. */
 export interface ImportEdge extends ImportSite {

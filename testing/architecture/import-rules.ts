@@ -1,5 +1,4 @@
-import { loadedWith } from './import-graph.ts';
-import type { ImportEdge } from './import-graph.ts';
+import { type ImportEdge, loadedWith } from './import-graph.ts';
 import { DETERMINISTIC_MODULES, moduleOf } from './modules.ts';
 import type { Rule, Subject, Violation } from './rule.ts';
 import { isTest } from './source-tree.ts';

@@ -1,5 +1,4 @@
-import { parseSync, Visitor } from 'oxc-parser';
-import type { Program } from 'oxc-parser';
+import { type Program, Visitor, parseSync } from 'oxc-parser';
 
 /** One place in which a file names another module. */
 export interface ImportSite {

@@ -1,5 +1,4 @@
-import { buildGraph } from './import-graph.ts';
-import type { EntryPoints } from './import-graph.ts';
+import { type EntryPoints, buildGraph } from './import-graph.ts';
 import type { Subject } from './rule.ts';
 import type { SourceTree } from './source-tree.ts';
 

@@ -1,8 +1,7 @@
 /** Makes things go wrong, as the profile says, until it is told to stop; then puts everything right. */
 import type { CrashMode } from '../../server/log/testing/memory-device.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
-import type { SimNetwork } from './network.ts';
-import { CALM } from './network.ts';
+import { CALM, type SimNetwork } from './network.ts';
 import type { FaultKind, Profile } from './profile.ts';
 import type { Random } from './random.ts';
 import type { Scheduler } from './scheduler.ts';

@@ -1,16 +1,14 @@
 'use client';
 
 import { useRouter } from 'next/navigation';
-import type { ReactElement } from 'react';
-import { useMemo, useState } from 'react';
+import { type ReactElement, useMemo, useState } from 'react';
 import { pluralize } from '../../ui/format.ts';
 import { Review } from '../review/review.tsx';
 import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { DELETE_LEAD, deleteLabel, deleteTitle } from './strings.ts';
 import { useDeleteNamespace, useEditNamespace, useExport } from './use-namespace-actions.ts';
 import { useImport } from '../import-export/use-import.ts';
-import type { Edit } from '../../../lib/changes/edit.ts';
-import { storedOf } from '../../../lib/changes/edit.ts';
+import { type Edit, storedOf } from '../../../lib/changes/edit.ts';
 import { DeleteNamespaceDialog } from './delete-namespace-dialog.tsx';
 import { EditNamespaceDialog } from './edit-namespace-dialog.tsx';
 import { ExportDialog } from '../import-export/export-dialog.tsx';

@@ -2,8 +2,7 @@
 
 import { useQueryClient } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import { Review } from '../review/review.tsx';
 import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';
@@ -14,8 +13,7 @@ import type { Edit } from '../../../lib/changes/edit.ts';
 import { usePolicyOf } from '../../policies/environment.tsx';
 import { nearNames } from '../near-names.ts';
 import { paths } from '../../shell/paths.ts';
-import type { NameFieldProps } from '../../ui/form-fields.tsx';
-import { NameField } from '../../ui/form-fields.tsx';
+import { NameField, type NameFieldProps } from '../../ui/form-fields.tsx';
 import { isKey, isNamespace, keyFault, namespaceFault } from '../../../lib/contract/names.ts';
 import { isOwnKey, isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';

@@ -2,15 +2,13 @@
 
 import { useQueryClient } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
-import type { ReactElement } from 'react';
-import { useMemo, useState } from 'react';
+import { type ReactElement, useMemo, useState } from 'react';
 import { Review } from '../review/review.tsx';
 import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { updatePolicy } from '../../policies/policy-writes.ts';
 import { useMayIn } from '../../shell/permissions.ts';
-import type { Edit } from '../../../lib/changes/edit.ts';
-import { storedOf } from '../../../lib/changes/edit.ts';
+import { type Edit, storedOf } from '../../../lib/changes/edit.ts';
 import { useNeedsApproval, useNeedsRollout, usePolicies, usePolicyOf } from '../../policies/environment.tsx';
 import { paths } from '../../shell/paths.ts';
 import { CheckField, NameField } from '../../ui/form-fields.tsx';

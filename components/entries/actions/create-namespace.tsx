@@ -2,8 +2,7 @@
 
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import type { NewNamespace } from './new-namespace-dialog.tsx';
-import { NewNamespaceDialog } from './new-namespace-dialog.tsx';
+import { type NewNamespace, NewNamespaceDialog } from './new-namespace-dialog.tsx';
 import { isNotFound } from '../../../lib/client/errors.ts';
 import { refreshAfterWrite } from '../review/submit.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';

@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import type { Namespace } from '../../../lib/contract/model.ts';
 import { ChangesIn } from '../../policies/environment.tsx';
 import { FormDialog } from '../../ui/form-dialog.tsx';

@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import { Review } from '../review/review.tsx';
 import { type Edit, editId } from '../../../lib/changes/edit.ts';
 import { useInheritedIn } from '../../inheritance/inherited.tsx';
@@ -9,8 +8,7 @@ import { EnvironmentBadge } from '../../policies/environment.tsx';
 import { leafOf } from '../../../lib/changes/stages.ts';
 import { Field, NativeSelect, TextArea, TextInput } from '../../ui/field.tsx';
 import { CheckField, NameField } from '../../ui/form-fields.tsx';
-import type { EntryType } from '../../../lib/contract/model.ts';
-import { ENTRY_TYPES } from '../../../lib/contract/model.ts';
+import { ENTRY_TYPES, type EntryType } from '../../../lib/contract/model.ts';
 import { isKey, keyFault } from '../../../lib/contract/names.ts';
 import { suggestType } from '../../../lib/values/suggest-type.ts';
 import { TYPE_LABELS } from '../strings.ts';

@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { Suspense, useState } from 'react';
+import { type ReactElement, Suspense, useState } from 'react';
 import { lazyPart } from '../../ui/lazy-part.ts';
 import type { EntryAction } from './action-dialog.tsx';
 

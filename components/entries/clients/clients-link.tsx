@@ -1,7 +1,6 @@
 'use client';
 
-import type { UseQueryResult } from '@tanstack/react-query';
-import { useQuery } from '@tanstack/react-query';
+import { type UseQueryResult, useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { useLiveEvents } from '../../shell/live/live-provider.tsx';

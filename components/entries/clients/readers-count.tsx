@@ -1,5 +1,4 @@
-import type { ReactElement } from 'react';
-import { Fragment } from 'react';
+import { Fragment, type ReactElement } from 'react';
 import type { ReaderList } from '../../../lib/contract/schemas/readers.ts';
 import { cx } from '../../ui/cx.ts';
 import { formatNumber } from '../../ui/format.ts';

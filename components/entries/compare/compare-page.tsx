@@ -10,8 +10,7 @@ import { EnvironmentBadge } from '../../policies/environment.tsx';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { NativeSelect } from '../../ui/field.tsx';
-import type { CompareAddress } from './address.ts';
-import { compareAddress, compareFrom } from './address.ts';
+import { type CompareAddress, compareAddress, compareFrom } from './address.ts';
 import { Comparison } from './comparison.tsx';
 
 /** Page that compares two namespaces, and copies values from one to the other. */

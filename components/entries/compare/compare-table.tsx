@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useRef } from 'react';
+import { type ReactElement, useRef } from 'react';
 import type { Compared } from '../../../lib/changes/compare.ts';
 import { EnvironmentBadge } from '../../policies/environment.tsx';
 import { PlainValue } from '../plain-value.tsx';
@@ -11,8 +10,7 @@ import { tableStyle } from '../../ui/table.tsx';
 import { useRowKeys } from '../../ui/row-keys.ts';
 import { SelectCell, VirtualTable } from '../../ui/virtual-table.tsx';
 import { type ComparedRow, isPromotable } from '../../../lib/changes/promotion.ts';
-import type { Sides } from './sides.ts';
-import { isMeantByAll, stateText } from './sides.ts';
+import { type Sides, isMeantByAll, stateText } from './sides.ts';
 import { StateTag } from './state-tag.tsx';
 import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
 import { Origin } from '../../inheritance/origin.tsx';

@@ -1,16 +1,13 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { Suspense, useDeferredValue, useMemo, useState } from 'react';
+import { type ReactElement, Suspense, useDeferredValue, useMemo, useState } from 'react';
 import { formatNumber, pluralize } from '../../ui/format.ts';
 import { openReview } from '../review/proposal.ts';
 import { useDebouncedAddress } from '../../shell/navigation/use-debounced-address.ts';
 import { useMay } from '../../shell/permissions.ts';
 import { CompareTable } from './compare-table.tsx';
-import type { ComparedRow } from '../../../lib/changes/promotion.ts';
-import { countStates, isDifference, isPromotable, skipReason } from '../../../lib/changes/promotion.ts';
-import type { Sides } from './sides.ts';
-import { promotionOf } from './sides.ts';
+import { type ComparedRow, countStates, isDifference, isPromotable, skipReason } from '../../../lib/changes/promotion.ts';
+import { type Sides, promotionOf } from './sides.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
 import { Button } from '../../ui/button.tsx';
 import { NativeSelect, TextInput } from '../../ui/field.tsx';

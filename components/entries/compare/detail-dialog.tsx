@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement, ReactNode } from 'react';
-import { useState } from 'react';
+import { type ReactElement, type ReactNode, useState } from 'react';
 import type { Compared } from '../../../lib/changes/compare.ts';
 import { InlineDiff } from '../review/edit-list.tsx';
 import { EnvironmentBadge } from '../../policies/environment.tsx';

@@ -1,6 +1,5 @@
 import type { Edit } from '../../../lib/changes/edit.ts';
-import type { ComparedRow } from '../../../lib/changes/promotion.ts';
-import { promotionEdits, skipReason } from '../../../lib/changes/promotion.ts';
+import { type ComparedRow, promotionEdits, skipReason } from '../../../lib/changes/promotion.ts';
 import { pluralize } from '../../ui/format.ts';
 import { promoteLabel } from './strings.ts';
 

@@ -2,8 +2,7 @@ import { CircleMinus, CirclePlus, Equal, EqualNot, Pin, Type, Lock } from 'lucid
 import type { ReactElement } from 'react';
 import { cx } from '../../ui/cx.ts';
 import type { ComparedRow } from '../../../lib/changes/promotion.ts';
-import type { Sides } from './sides.ts';
-import { stateText } from './sides.ts';
+import { type Sides, stateText } from './sides.ts';
 
 const looks = {
   same: { Icon: Equal, colour: 'text-ink-faint' },

@@ -1,13 +1,11 @@
 'use client';
 
 import { useQuery } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { useMemo } from 'react';
+import { type ReactElement, useMemo } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices, type ReadNoticesProps } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
-import type { ComparedRow } from '../../../lib/changes/promotion.ts';
-import { comparedRows } from '../../../lib/changes/promotion.ts';
+import { type ComparedRow, comparedRows } from '../../../lib/changes/promotion.ts';
 import type { Sides } from './sides.ts';
 import { useEnvironment, usePolicies } from '../../policies/environment.tsx';
 import { isConfmanError } from '../../../lib/client/errors.ts';

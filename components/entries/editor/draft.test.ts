@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Base, Draft } from './draft.ts';
-import { draftReducer, isDirty, newDraft } from './draft.ts';
+import { type Base, type Draft, draftReducer, isDirty, newDraft } from './draft.ts';
 
 const base: Base = { version: '5:41', value: 'old', type: 'text' };
 const theirs: Base = { version: '5:42', value: 'theirs', type: 'text' };

@@ -1,8 +1,7 @@
 'use client';
 
 import { Check, TriangleAlert, WandSparkles } from 'lucide-react';
-import type { ReactElement } from 'react';
-import { useEffect, useRef, useState } from 'react';
+import { type ReactElement, useEffect, useRef, useState } from 'react';
 import type { ValueFault } from '../../../lib/values/fault.ts';
 import { problemAtLine } from '../review/strings.ts';
 import { TYPE_LABELS } from '../strings.ts';
@@ -14,8 +13,7 @@ import { Switch } from '../../ui/switch.tsx';
 import { checkValue, formatValue } from '../../ui/editor/check-value.ts';
 import { CodeEditor } from '../../ui/editor/code-editor.tsx';
 import type { Editor } from '../../ui/editor/codemirror.ts';
-import type { Draft } from './draft.ts';
-import { isDirty } from './draft.ts';
+import { type Draft, isDirty } from './draft.ts';
 
 export interface EditorCardProps {
   /** Values that the key's schemas allow, if they list them. */

@@ -1,8 +1,7 @@
 'use client';
 
 import { useRouter } from 'next/navigation';
-import type { ReactElement } from 'react';
-import { Suspense, useEffect, useMemo, useRef, useState } from 'react';
+import { type ReactElement, Suspense, useEffect, useMemo, useRef, useState } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import type { Saved, SaveRequest, Saving } from './use-save.ts';
 import type { Base, Draft, DraftAction } from './draft.ts';

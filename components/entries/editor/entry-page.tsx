@@ -2,8 +2,7 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
-import type { ReactElement } from 'react';
-import { Suspense, useState } from 'react';
+import { type ReactElement, Suspense, useState } from 'react';
 import { Copy, Ellipsis, PencilLine, Trash2 } from 'lucide-react';
 import { formatNumber } from '../../ui/format.ts';
 import { Breadcrumbs } from '../breadcrumbs.tsx';
@@ -12,8 +11,7 @@ import { EntryEditor } from './entry-editor.tsx';
 import type { EntryAction } from '../actions/action-dialog.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
-import type { FirstFailure } from '../../shell/reads/read-state.ts';
-import { readState } from '../../shell/reads/read-state.ts';
+import { type FirstFailure, readState } from '../../shell/reads/read-state.ts';
 import { useMay } from '../../shell/permissions.ts';
 import { useEnvironment } from '../../policies/environment.tsx';
 import { isRestrictedKey } from '../../../lib/contract/policy.ts';

@@ -1,8 +1,7 @@
 'use client';
 
 import { useRouter } from 'next/navigation';
-import type { ReactElement } from 'react';
-import { useRef, useState } from 'react';
+import { type ReactElement, useRef, useState } from 'react';
 import { useAddress } from '../../shell/navigation/use-address.ts';
 import { useDebouncedAddress } from '../../shell/navigation/use-debounced-address.ts';
 import { useFocusAtStart } from '../../ui/focus.ts';

@@ -1,11 +1,9 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import { RestrictedValue } from '../../restricted/restricted-value.tsx';
 import { openReview } from '../review/proposal.ts';
-import type { StoredContent } from '../../../lib/changes/edit.ts';
-import { storedOf } from '../../../lib/changes/edit.ts';
+import { type StoredContent, storedOf } from '../../../lib/changes/edit.ts';
 import { Button } from '../../ui/button.tsx';
 import { Field, TextArea } from '../../ui/field.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';

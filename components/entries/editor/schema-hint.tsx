@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useEffect, useState } from 'react';
+import { type ReactElement, useEffect, useState } from 'react';
 import type { Content } from '../../../lib/changes/edit.ts';
 import { useSchemas } from '../../policies/environment.tsx';
 import { leafOf } from '../../../lib/changes/stages.ts';

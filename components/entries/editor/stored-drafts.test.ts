@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Draft } from './draft.ts';
-import type { DraftStorage } from './stored-drafts.ts';
-import { StoredDrafts } from './stored-drafts.ts';
+import { type DraftStorage, StoredDrafts } from './stored-drafts.ts';
 
 const base = { version: '5:41', value: 'saved', type: 'text' } as const;
 const typed = (value: string): Draft => ({ base, value, type: 'text', newer: null });

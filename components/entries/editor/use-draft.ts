@@ -1,8 +1,7 @@
 'use client';
 
 import { useEffect, useEffectEvent, useReducer, useState } from 'react';
-import type { Base, Draft, DraftAction } from './draft.ts';
-import { draftReducer, isDirty, newDraft } from './draft.ts';
+import { type Base, type Draft, type DraftAction, draftReducer, isDirty, newDraft } from './draft.ts';
 import { StoredDrafts, newTabName, tabName } from './stored-drafts.ts';
 
 /** Pause after typing before the draft is stored. */

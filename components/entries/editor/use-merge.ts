@@ -3,8 +3,7 @@
 import { useMemo, useState } from 'react';
 import type { Entry, EntryType } from '../../../lib/contract/model.ts';
 import type { Draft } from './draft.ts';
-import type { ConflictPart, MergeChoice } from './merge.ts';
-import { conflictsOf, mergedText, mergeTexts } from './merge.ts';
+import { type ConflictPart, type MergeChoice, conflictsOf, mergeTexts, mergedText } from './merge.ts';
 
 export interface Merge {
   readonly conflicts: readonly ConflictPart[];

@@ -1,12 +1,10 @@
 'use client';
 
 import { useInfiniteQuery } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { useMemo, useState } from 'react';
+import { type ReactElement, useMemo, useState } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
-import type { FirstFailure } from '../../shell/reads/read-state.ts';
-import { readState } from '../../shell/reads/read-state.ts';
+import { type FirstFailure, readState } from '../../shell/reads/read-state.ts';
 import { useMay } from '../../shell/permissions.ts';
 import { useLoadMore } from '../../shell/queries/use-load-more.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';

@@ -1,23 +1,19 @@
 'use client';
 
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { Suspense, useMemo, useState } from 'react';
+import { type ReactElement, Suspense, useMemo, useState } from 'react';
 import { Breadcrumbs } from '../breadcrumbs.tsx';
 import { EntryTabs } from '../entry-tabs.tsx';
 import { useAddress } from '../../shell/navigation/use-address.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
-import type { FirstFailure } from '../../shell/reads/read-state.ts';
-import { readState } from '../../shell/reads/read-state.ts';
+import { type FirstFailure, readState } from '../../shell/reads/read-state.ts';
 import { useMay } from '../../shell/permissions.ts';
 import { useLoadMore } from '../../shell/queries/use-load-more.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
-import type { Side } from './revision-comparison.tsx';
-import { Comparison } from './revision-comparison.tsx';
+import { Comparison, type Side } from './revision-comparison.tsx';
 import { EarlierHistory } from './earlier-history.tsx';
-import type { Pair } from './restore-plan.ts';
-import { pairFrom, planRestore, sourceOf } from './restore-plan.ts';
+import { type Pair, pairFrom, planRestore, sourceOf } from './restore-plan.ts';
 import { RevisionHeading, Timeline } from './timeline.tsx';
 import { paths } from '../../shell/paths.ts';
 import { Notice } from '../../ui/notice.tsx';

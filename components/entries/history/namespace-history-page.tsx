@@ -1,13 +1,11 @@
 'use client';
 
 import { useInfiniteQuery } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { useMemo } from 'react';
+import { type ReactElement, useMemo } from 'react';
 import { useAddress } from '../../shell/navigation/use-address.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
-import type { FirstFailure } from '../../shell/reads/read-state.ts';
-import { readState } from '../../shell/reads/read-state.ts';
+import { type FirstFailure, readState } from '../../shell/reads/read-state.ts';
 import { useLoadMore } from '../../shell/queries/use-load-more.ts';
 import { fromFieldTime, toFieldTime } from '../../audit/describe.ts';
 import { timesOf } from '../compare/sides.ts';
@@ -24,8 +22,7 @@ import { PathHeader } from '../path-header.tsx';
 import { VersionLine } from '../version-line.tsx';
 import { Comparison } from '../compare/comparison.tsx';
 import { ChangeView } from './change-view.tsx';
-import type { PastAddress } from './past-address.ts';
-import { pastAddress, pastFrom } from './past-address.ts';
+import { type PastAddress, pastAddress, pastFrom } from './past-address.ts';
 
 export interface NamespaceHistoryPageProps {
   readonly namespace: string;

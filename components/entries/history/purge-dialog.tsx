@@ -1,8 +1,7 @@
 'use client';
 
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { keys } from '../../shell/queries/keys.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
@@ -17,8 +16,7 @@ import { Link } from '../../ui/link.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { toast } from '../../ui/toast.ts';
 import { TypedName } from '../../ui/typed-name.tsx';
-import { PURGED_REVISIONS_MAX } from '../../../lib/contract/model.ts';
-import type { Revision } from '../../../lib/contract/model.ts';
+import { PURGED_REVISIONS_MAX, type Revision } from '../../../lib/contract/model.ts';
 import { dropPurged } from '../queries/purge.ts';
 
 export interface PurgeDialogProps {

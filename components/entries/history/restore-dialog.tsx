@@ -1,9 +1,7 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { Suspense, useState } from 'react';
-import type { Edit } from '../../../lib/changes/edit.ts';
-import { storedOf } from '../../../lib/changes/edit.ts';
+import { type ReactElement, Suspense, useState } from 'react';
+import { type Edit, storedOf } from '../../../lib/changes/edit.ts';
 import { formatNumber } from '../../ui/format.ts';
 import { TYPE_LABELS } from '../strings.ts';
 import { planRestore } from './restore-plan.ts';

@@ -1,12 +1,10 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import { usePolicies } from '../../policies/environment.tsx';
 import { FormDialog } from '../../ui/form-dialog.tsx';
 import { pluralize } from '../../ui/format.ts';
-import type { TransferFormat } from './parse-import.ts';
-import { TRANSFER_FORMATS } from './parse-import.ts';
+import { TRANSFER_FORMATS, type TransferFormat } from './parse-import.ts';
 import { IMPORT_FORMAT_LABELS } from './strings.ts';
 import { RadioCards } from '../../ui/radio-cards.tsx';
 

@@ -1,5 +1,4 @@
-import type { ImportRow } from '../../../lib/changes/plan-import.ts';
-import { planImport } from '../../../lib/changes/plan-import.ts';
+import { type ImportRow, planImport } from '../../../lib/changes/plan-import.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { decodeText } from '../../../lib/values/decode-text.ts';
 import type { ParsedEntry } from '../../../lib/values/entry.ts';

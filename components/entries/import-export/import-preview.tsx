@@ -1,8 +1,7 @@
 import type { ReactElement } from 'react';
 import type { DocumentNote } from '../../../lib/values/entry.ts';
 import type { ImportKind, ImportRow } from '../../../lib/changes/plan-import.ts';
-import type { Tone } from '../../ui/badge.tsx';
-import { Badge } from '../../ui/badge.tsx';
+import { Badge, type Tone } from '../../ui/badge.tsx';
 import { formatNumber } from '../../ui/format.ts';
 import { Notice } from '../../ui/notice.tsx';
 

@@ -1,6 +1,5 @@
 import type { ReactElement } from 'react';
-import { INI_DIALECTS, LIST_STYLES } from '../../../lib/values/shape.ts';
-import type { IniDialect, ListStyle, Shape } from '../../../lib/values/shape.ts';
+import { INI_DIALECTS, type IniDialect, LIST_STYLES, type ListStyle, type Shape } from '../../../lib/values/shape.ts';
 import { NativeSelect, TextInput } from '../../ui/field.tsx';
 import { CheckField } from '../../ui/form-fields.tsx';
 import type { ImportFormat } from './parse-import.ts';

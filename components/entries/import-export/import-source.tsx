@@ -1,20 +1,16 @@
 'use client';
 
 import { FileUp, FolderUp } from 'lucide-react';
-import type { DragEvent, ReactElement } from 'react';
-import { useRef, useState } from 'react';
+import { type DragEvent, type ReactElement, useRef, useState } from 'react';
 import { dialectOfName } from '../../../lib/values/shape.ts';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { Field, NativeSelect, TextArea } from '../../ui/field.tsx';
 import { CheckField } from '../../ui/form-fields.tsx';
 import { pluralize } from '../../ui/format.ts';
-import type { TextFile } from './file-entries.ts';
-import { readTextFile } from './file-entries.ts';
-import type { ImportFormat } from './parse-import.ts';
-import { formatOfName, formatOfText, IMPORT_FORMATS } from './parse-import.ts';
-import type { ShapedDocument } from './import-shape.tsx';
-import { ImportShapeFields } from './import-shape.tsx';
+import { type TextFile, readTextFile } from './file-entries.ts';
+import { IMPORT_FORMATS, type ImportFormat, formatOfName, formatOfText } from './parse-import.ts';
+import { ImportShapeFields, type ShapedDocument } from './import-shape.tsx';
 import { IMPORT_FORMAT_LABELS } from './strings.ts';
 
 /** Source of an import: a document with many entries, or files with one entry each. */

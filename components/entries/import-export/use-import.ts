@@ -3,15 +3,13 @@
 import { useEffect, useEffectEvent, useState } from 'react';
 import { formatNumber } from '../../ui/format.ts';
 import { shapeOf } from './import-shape.tsx';
-import type { ImportSource } from './import-source.tsx';
-import { emptySource, SOURCE_MIB_MAX } from './import-source.tsx';
+import { type ImportSource, SOURCE_MIB_MAX, emptySource } from './import-source.tsx';
 import { fileEntries, planFiles } from './file-entries.ts';
 import { documentFault, parseDocument } from './parse-import.ts';
 import { ConfmanError } from '../../../lib/client/errors.ts';
 import type { DocumentNote } from '../../../lib/values/entry.ts';
 import type { Shape } from '../../../lib/values/shape.ts';
-import type { ImportRow } from '../../../lib/changes/plan-import.ts';
-import { planImport } from '../../../lib/changes/plan-import.ts';
+import { type ImportRow, planImport } from '../../../lib/changes/plan-import.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { usePolicies } from '../../policies/environment.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';

@@ -1,5 +1,4 @@
-import type { TransferFormat } from '../../../lib/values/documents.ts';
-import { writeDocument } from '../../../lib/values/documents.ts';
+import { type TransferFormat, writeDocument } from '../../../lib/values/documents.ts';
 
 export const writeExport = writeDocument;
 

@@ -1,5 +1,4 @@
-import type { QueryClient } from '@tanstack/react-query';
-import { queryOptions } from '@tanstack/react-query';
+import { type QueryClient, queryOptions } from '@tanstack/react-query';
 import type { ListEntriesOptions } from '../../../lib/client/resources/config.ts';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { Entry } from '../../../lib/contract/model.ts';

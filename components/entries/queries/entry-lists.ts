@@ -1,8 +1,7 @@
 import type { QueryClient } from '@tanstack/react-query';
 import { listed } from './entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
-import type { EntryPages } from './patch-entries.ts';
-import { withEntry } from './patch-entries.ts';
+import { type EntryPages, withEntry } from './patch-entries.ts';
 import type { Reader } from '../../shell/queries/reader.ts';
 
 /** Maximum number of keys that are read one by one. If more have changed, the whole list is read again. */

@@ -9,10 +9,8 @@ import { withChanges } from './compare.ts';
 import { listed } from './entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { Matrix, MatrixView } from './matrix.ts';
-import type { ShownMeta } from '../../shell/queries/newest.ts';
-import { ownWritesOf, reaches } from '../../shell/queries/newest.ts';
-import type { EntryPages } from './patch-entries.ts';
-import { withEntry } from './patch-entries.ts';
+import { type ShownMeta, ownWritesOf, reaches } from '../../shell/queries/newest.ts';
+import { type EntryPages, withEntry } from './patch-entries.ts';
 import { withCell } from './patch-matrix.ts';
 
 /** A saved revision. Without `description`, the key keeps its own. */

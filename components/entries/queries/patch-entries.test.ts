@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Entry } from '../../../lib/contract/model.ts';
-import type { EntryPages } from './patch-entries.ts';
-import { withEntry } from './patch-entries.ts';
+import { type EntryPages, withEntry } from './patch-entries.ts';
 
 function entry(key: string, revision = 1): Entry {
   const time = '2026-01-01T00:00:00.000Z';

@@ -1,10 +1,8 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { Suspense, useEffect, useState } from 'react';
+import { type ReactElement, Suspense, useEffect, useState } from 'react';
 import { lazyPart } from '../../ui/lazy-part.ts';
-import type { Proposal } from './proposal.ts';
-import { listenToReviews } from './proposal.ts';
+import { type Proposal, listenToReviews } from './proposal.ts';
 
 export const HostedReview = lazyPart(async () => (await import('./review.tsx')).StandaloneReview);
 

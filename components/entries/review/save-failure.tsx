@@ -4,8 +4,7 @@ import { ROLE_LABELS } from '../../shell/strings.ts';
 import { Button } from '../../ui/button.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { TYPE_LABELS } from '../strings.ts';
-import type { SaveOutcome } from './save-outcome.ts';
-import { canRetry } from './save-outcome.ts';
+import { type SaveOutcome, canRetry } from './save-outcome.ts';
 import { problemAtLine } from './strings.ts';
 
 export interface SaveFailureProps {

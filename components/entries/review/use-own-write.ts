@@ -2,8 +2,7 @@
 
 import { useQueryClient } from '@tanstack/react-query';
 import type { AnswerMeta } from '../../../lib/client/types.ts';
-import type { OwnWrite } from '../queries/own-writes.ts';
-import { showWrite } from '../queries/own-writes.ts';
+import { type OwnWrite, showWrite } from '../queries/own-writes.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { rememberSave } from './last-saves.ts';
 

@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import type { RolloutPlan } from '../../../lib/contract/schemas/rollouts.ts';
 import { PlanChoice, type PlanInput, planOf } from '../../rollouts/plan-fields.tsx';
 import type { RolloutPreviews } from '../../rollouts/rollout-notice.tsx';

@@ -2,8 +2,7 @@
 
 import { Search } from 'lucide-react';
 import { useRouter } from 'next/navigation';
-import type { ReactElement, SubmitEvent } from 'react';
-import { useRef } from 'react';
+import { type ReactElement, type SubmitEvent, useRef } from 'react';
 import { EmptyState } from '../../ui/empty-state.tsx';
 import { formatNumber, pluralize } from '../../ui/format.ts';
 import { SearchResults } from './search-results.tsx';
@@ -14,8 +13,7 @@ import { useFocusAtStart } from '../../ui/focus.ts';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import type { SearchWhere } from './queries.ts';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
-import type { FirstFailure } from '../../shell/reads/read-state.ts';
-import { readState } from '../../shell/reads/read-state.ts';
+import { type FirstFailure, readState } from '../../shell/reads/read-state.ts';
 import { SearchProgress } from './search-progress.tsx';
 import { useSearch } from './use-search.ts';
 import { VersionLine } from '../version-line.tsx';

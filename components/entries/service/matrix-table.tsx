@@ -1,17 +1,14 @@
 'use client';
 
 import { ArrowRight, ChevronRight, EqualNot, GitPullRequest, Lock, Pin, TriangleAlert } from 'lucide-react';
-import type { KeyboardEvent, ReactElement, ReactNode } from 'react';
-import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
+import { type KeyboardEvent, type ReactElement, type ReactNode, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import type { ComparedRow } from '../../../lib/contract/schemas/compare.ts';
-import type { Matrix } from '../queries/matrix.ts';
-import { MATRIX_STEP } from '../queries/matrix.ts';
+import { MATRIX_STEP, type Matrix } from '../queries/matrix.ts';
 import { EnvironmentBadge, useNeedsApproval } from '../../policies/environment.tsx';
 import { leafOf } from '../../../lib/changes/stages.ts';
 import { TYPE_LABELS } from '../strings.ts';
-import type { CellEditing, CellValue } from '../table/value-cell.tsx';
 import { SecretsAmong } from '../../policies/secret-masking.tsx';
-import { ValueCell } from '../table/value-cell.tsx';
+import { type CellEditing, type CellValue, ValueCell } from '../table/value-cell.tsx';
 import { PendingChange, type Proposals, useProposals } from '../table/proposals.tsx';
 import { paths } from '../../shell/paths.ts';
 import { buttonStyle } from '../../ui/button.tsx';

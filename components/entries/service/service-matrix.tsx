@@ -2,8 +2,7 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { Columns3 } from 'lucide-react';
-import type { ComponentType, ReactElement } from 'react';
-import { useEffect, useState } from 'react';
+import { type ComponentType, type ReactElement, useEffect, useState } from 'react';
 import { useAddress } from '../../shell/navigation/use-address.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
@@ -18,11 +17,9 @@ import { MatrixTable } from './matrix-table.tsx';
 import { Button } from '../../ui/button.tsx';
 import { NativeSelect } from '../../ui/field.tsx';
 import { CheckField } from '../../ui/form-fields.tsx';
-import type { MenuPart } from '../../ui/menu.tsx';
-import { Menu } from '../../ui/menu.tsx';
+import { Menu, type MenuPart } from '../../ui/menu.tsx';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
-import type { Matrix } from '../queries/matrix.ts';
-import { matrixQuery } from '../queries/matrix.ts';
+import { type Matrix, matrixQuery } from '../queries/matrix.ts';
 import { ClientsLink } from '../clients/clients-link.tsx';
 import { RowMenu } from '../table/row-menu.tsx';
 import { useCellEditing } from '../table/use-cell-editing.tsx';

@@ -1,8 +1,7 @@
 'use client';
 
 import { useInfiniteQuery } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { Suspense, useMemo } from 'react';
+import { type ReactElement, Suspense, useMemo } from 'react';
 import { useAddress } from '../../shell/navigation/use-address.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
@@ -17,8 +16,7 @@ import { lazyPart } from '../../ui/lazy-part.ts';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { namespacesQuery } from '../../shell/queries/namespaces.ts';
 import { useActionDialog } from '../actions/use-action-dialog.tsx';
-import { ServiceMatrix } from './service-matrix.tsx';
-import type { ServiceMatrixProps } from './service-matrix.tsx';
+import { ServiceMatrix, type ServiceMatrixProps } from './service-matrix.tsx';
 import { PathHeader } from '../path-header.tsx';
 import { VersionLine } from '../version-line.tsx';
 

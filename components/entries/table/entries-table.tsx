@@ -2,8 +2,17 @@
 
 import { ArrowDown, ArrowUp } from 'lucide-react';
 import { useRouter } from 'next/navigation';
-import type { ComponentProps, ReactElement, ReactNode } from 'react';
-import { memo, useCallback, useEffect, useLayoutEffect, useMemo, useRef } from 'react';
+import {
+  type ComponentProps,
+  type ReactElement,
+  type ReactNode,
+  memo,
+  useCallback,
+  useEffect,
+  useLayoutEffect,
+  useMemo,
+  useRef,
+} from 'react';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { formatNumber } from '../../ui/format.ts';
 import type { ListedEntry } from '../queries/entries.ts';
@@ -13,15 +22,12 @@ import { Ago } from '../../ui/time.tsx';
 import { cx } from '../../ui/cx.ts';
 import { useRowKeys } from '../../ui/row-keys.ts';
 import { SelectCell, VirtualTable } from '../../ui/virtual-table.tsx';
-import type { SortColumn, Sorting } from './sort-entries.ts';
-import { nextSorting, sortEntries } from './sort-entries.ts';
-import type { OptionalColumn } from './table-view.ts';
+import { type SortColumn, type Sorting, nextSorting, sortEntries } from './sort-entries.ts';
 import { TypeTag } from '../type-tag.tsx';
-import { COLUMN_LABELS } from './table-view.ts';
-import type { CellEditing, CellValue } from './value-cell.tsx';
+import { COLUMN_LABELS, type OptionalColumn } from './table-view.ts';
 import { PendingChange, useProposals } from './proposals.tsx';
 import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
-import { ValueCell } from './value-cell.tsx';
+import { type CellEditing, type CellValue, ValueCell } from './value-cell.tsx';
 
 const ROW_PX = 36;
 const HEAD_PX = 33;

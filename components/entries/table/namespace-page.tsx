@@ -1,20 +1,15 @@
 'use client';
 
-import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
-import type { UseInfiniteQueryResult } from '@tanstack/react-query';
+import { type UseInfiniteQueryResult, useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Columns3 } from 'lucide-react';
-import type { ReactElement, ReactNode } from 'react';
-import { Suspense, useCallback, useDeferredValue, useEffect, useMemo } from 'react';
+import { type ReactElement, type ReactNode, Suspense, useCallback, useDeferredValue, useEffect, useMemo } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
-import type { FirstFailure } from '../../shell/reads/read-state.ts';
-import { readState } from '../../shell/reads/read-state.ts';
+import { type FirstFailure, readState } from '../../shell/reads/read-state.ts';
 import { useMay } from '../../shell/permissions.ts';
 import { formatNumber, pluralize } from '../../ui/format.ts';
-import type { EntriesTableProps, Selection } from './entries-table.tsx';
-import { EntriesTable, EntriesTableSkeleton } from './entries-table.tsx';
-import type { TableView } from './table-view.ts';
-import { COLUMN_LABELS, OPTIONAL_COLUMNS } from './table-view.ts';
+import { EntriesTable, type EntriesTableProps, EntriesTableSkeleton, type Selection } from './entries-table.tsx';
+import { COLUMN_LABELS, OPTIONAL_COLUMNS, type TableView } from './table-view.ts';
 import type { CellValue } from './value-cell.tsx';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';

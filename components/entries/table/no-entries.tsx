@@ -1,8 +1,7 @@
 'use client';
 
 import { useRouter } from 'next/navigation';
-import type { ReactElement } from 'react';
-import { useEffect } from 'react';
+import { type ReactElement, useEffect } from 'react';
 import { paths } from '../../shell/paths.ts';
 import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
 import { Button, buttonStyle } from '../../ui/button.tsx';

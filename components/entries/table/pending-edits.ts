@@ -1,8 +1,7 @@
 'use client';
 
 import { useMemo } from 'react';
-import type { Edit } from '../../../lib/changes/edit.ts';
-import { changesNothing, editId } from '../../../lib/changes/edit.ts';
+import { type Edit, changesNothing, editId } from '../../../lib/changes/edit.ts';
 import { useStoredDraft } from '../../shell/use-stored-draft.ts';
 
 const byId = (edits: readonly Edit[] | null): Map<string, Edit> => new Map(edits?.map((edit) => [editId(edit), edit]));

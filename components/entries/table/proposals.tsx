@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { Suspense, useMemo } from 'react';
+import { type ReactElement, Suspense, useMemo } from 'react';
 import { type Edit, editId } from '../../../lib/changes/edit.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';

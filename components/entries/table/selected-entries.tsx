@@ -1,5 +1,4 @@
-import type { ReactElement } from 'react';
-import { Suspense } from 'react';
+import { type ReactElement, Suspense } from 'react';
 import { formatNumber } from '../../ui/format.ts';
 import type { SelectionBarProps } from './selection-bar.tsx';
 import { sidePart } from '../../ui/lazy-part.ts';

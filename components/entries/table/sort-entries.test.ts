@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Entry } from '../../../lib/contract/model.ts';
-import type { Sorting } from './sort-entries.ts';
-import { nextSorting, sortEntries } from './sort-entries.ts';
+import { type Sorting, nextSorting, sortEntries } from './sort-entries.ts';
 
 function entry(key: string, revision: number, updatedAt = ''): Entry {
   return { namespace: 'a', key, type: 'text', revision, version: '1:1', createdAt: '', updatedAt, updatedBy: '', message: '' };

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import type { TableView } from './table-view.ts';
-import { viewFrom, viewQuery } from './table-view.ts';
+import { type TableView, viewFrom, viewQuery } from './table-view.ts';
 
 const plain = viewFrom(new URLSearchParams());
 

@@ -1,14 +1,12 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { Suspense, useEffect, useMemo, useState } from 'react';
+import { type ReactElement, Suspense, useEffect, useMemo, useState } from 'react';
 import { pluralize } from '../../ui/format.ts';
 import { usePendingEdits } from './pending-edits.ts';
 import { openReview } from '../review/proposal.ts';
 import { HostedReview } from '../review/review-host.tsx';
 import { SchemaHint } from '../editor/schema-hint.tsx';
-import type { Edit } from '../../../lib/changes/edit.ts';
-import { editId } from '../../../lib/changes/edit.ts';
+import { type Edit, editId } from '../../../lib/changes/edit.ts';
 import type { CellEditing, CellValue } from './value-cell.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Kbd } from '../../ui/kbd.tsx';

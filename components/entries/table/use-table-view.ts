@@ -3,8 +3,7 @@
 import { useSearchParams } from 'next/navigation';
 import { useState } from 'react';
 import { useDebouncedAddress } from '../../shell/navigation/use-debounced-address.ts';
-import type { TableView } from './table-view.ts';
-import { viewFrom, viewQuery } from './table-view.ts';
+import { type TableView, viewFrom, viewQuery } from './table-view.ts';
 
 export interface TableViewing {
   readonly view: TableView;

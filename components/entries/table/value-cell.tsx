@@ -1,14 +1,12 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { Suspense, useRef, useState } from 'react';
+import { type ReactElement, Suspense, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import type { InheritedEntry } from '../../../lib/contract/schemas/entries.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { previewOf } from '../../../lib/contract/preview.ts';
-import type { Edit, StoredContent } from '../../../lib/changes/edit.ts';
-import { editId } from '../../../lib/changes/edit.ts';
+import { type Edit, type StoredContent, editId } from '../../../lib/changes/edit.ts';
 import { AllowedSelect, useAllowedValues } from '../editor/allowed-values.tsx';
 import { useSchemaFault } from '../editor/schema-hint.tsx';
 import { Badge } from '../../ui/badge.tsx';

@@ -5,8 +5,7 @@ import { keyFault } from '../../../lib/contract/names.ts';
 import { checkValue } from '../../../lib/values/check-value.ts';
 import { suggestType } from '../../../lib/values/suggest-type.ts';
 import { MASK } from '../../policies/secret-masking.tsx';
-import type { Content, Edit } from '../../../lib/changes/edit.ts';
-import { changesNothing, storedOf } from '../../../lib/changes/edit.ts';
+import { type Content, type Edit, changesNothing, storedOf } from '../../../lib/changes/edit.ts';
 import { DELETED_SINCE, problemAtLine } from '../review/strings.ts';
 
 export function toText(entries: readonly Entry[], isSecret: (entry: Entry) => boolean): string {

@@ -2,15 +2,23 @@
 
 import { ChevronRight, Folder } from 'lucide-react';
 import { Link } from '../../ui/link.tsx';
-import type { KeyboardEvent, ReactElement, ReactNode } from 'react';
-import { useDeferredValue, useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
+import {
+  type KeyboardEvent,
+  type ReactElement,
+  type ReactNode,
+  useDeferredValue,
+  useEffect,
+  useEffectEvent,
+  useMemo,
+  useRef,
+  useState,
+} from 'react';
 import type { Namespace } from '../../../lib/contract/model.ts';
 import { paths } from '../../shell/paths.ts';
 import { cx } from '../../ui/cx.ts';
 import { TextInput } from '../../ui/field.tsx';
 import { useWindowedRows } from '../../ui/windowed.ts';
-import type { TreeRow } from './tree-rows.ts';
-import { treeRows } from './tree-rows.ts';
+import { type TreeRow, treeRows } from './tree-rows.ts';
 
 const ROW_PX = 30;
 

@@ -3,8 +3,7 @@
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { FolderTree, Plus } from 'lucide-react';
 import { usePathname, useRouter } from 'next/navigation';
-import type { ReactElement, ReactNode } from 'react';
-import { Suspense, useEffect, useMemo, useState } from 'react';
+import { type ReactElement, type ReactNode, Suspense, useEffect, useMemo, useState } from 'react';
 import { NamespaceTree } from './namespace-tree.tsx';
 import { namespaceOfPath, paths } from '../../shell/paths.ts';
 import { Button } from '../../ui/button.tsx';

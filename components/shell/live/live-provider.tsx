@@ -1,8 +1,16 @@
 'use client';
 
 import { useQueryClient } from '@tanstack/react-query';
-import type { ReactElement, ReactNode } from 'react';
-import { createContext, useContext, useEffect, useEffectEvent, useState, useSyncExternalStore } from 'react';
+import {
+  type ReactElement,
+  type ReactNode,
+  createContext,
+  useContext,
+  useEffect,
+  useEffectEvent,
+  useState,
+  useSyncExternalStore,
+} from 'react';
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import { catchUp } from './catch-up.ts';
 import { useConsole } from '../console-provider.tsx';

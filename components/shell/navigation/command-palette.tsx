@@ -3,10 +3,8 @@
 import { Autocomplete } from '@base-ui/react/autocomplete';
 import { CSPProvider } from '@base-ui/react/csp-provider';
 import { Dialog } from '@base-ui/react/dialog';
-import type { LucideIcon } from 'lucide-react';
-import { Search } from 'lucide-react';
-import type { ReactElement } from 'react';
-import { useRef } from 'react';
+import { type LucideIcon, Search } from 'lucide-react';
+import { type ReactElement, useRef } from 'react';
 import { useNonce } from '../../ui/nonce.tsx';
 
 /** A command of the palette. */

@@ -3,8 +3,7 @@
 import { CSPProvider } from '@base-ui/react/csp-provider';
 import { Dialog as Base } from '@base-ui/react/dialog';
 import { X } from 'lucide-react';
-import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import { usePathname } from 'next/navigation';
 import { paths } from '../paths.ts';
 import { buttonStyle } from '../../ui/button.tsx';

@@ -1,10 +1,10 @@
-import type { LucideIcon } from 'lucide-react';
 import {
   Blocks,
   Braces,
   FlaskConical,
   GitPullRequest,
   KeyRound,
+  type LucideIcon,
   Network,
   ScrollText,
   ShieldCheck,

@@ -1,12 +1,9 @@
 'use client';
 
-import type { DehydratedState } from '@tanstack/react-query';
-import { HydrationBoundary, useQueryClient } from '@tanstack/react-query';
-import type { ReactElement, ReactNode } from 'react';
-import { useEffect, useEffectEvent, useMemo } from 'react';
+import { type DehydratedState, HydrationBoundary, useQueryClient } from '@tanstack/react-query';
+import { type ReactElement, type ReactNode, useEffect, useEffectEvent, useMemo } from 'react';
 import { onlyNewer } from './newest.ts';
-import type { Dropped } from '../console-provider.tsx';
-import { useConsole } from '../console-provider.tsx';
+import { type Dropped, useConsole } from '../console-provider.tsx';
 
 export interface HydrateProps {
   readonly state: DehydratedState;

@@ -1,7 +1,6 @@
 import type { DehydratedState, QueryClient } from '@tanstack/react-query';
 import type { AnswerMeta } from '../../../lib/client/types.ts';
-import type { Token } from '../../../lib/contract/token.ts';
-import { parseToken, TokenError } from '../../../lib/contract/token.ts';
+import { type Token, TokenError, parseToken } from '../../../lib/contract/token.ts';
 
 interface PagedAnswer {
   readonly pages: readonly { readonly meta: AnswerMeta }[];

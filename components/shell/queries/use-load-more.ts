@@ -1,5 +1,4 @@
-import type { FetchNextPageOptions, QueryKey } from '@tanstack/react-query';
-import { hashKey } from '@tanstack/react-query';
+import { type FetchNextPageOptions, type QueryKey, hashKey } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 
 /** The parts of an infinite query that this needs. */

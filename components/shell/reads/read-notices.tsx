@@ -1,7 +1,6 @@
 'use client';
 
-import type { QueryKey } from '@tanstack/react-query';
-import { useQueryClient } from '@tanstack/react-query';
+import { type QueryKey, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { RotateCw } from 'lucide-react';
 import { metaOf, reaches } from '../queries/newest.ts';

@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { ConfmanError } from '../../../lib/client/errors.ts';
 import type { Problem } from '../../../lib/contract/schemas/problem.ts';
-import type { FirstFailure, QueryView } from './read-state.ts';
-import { readState } from './read-state.ts';
+import { type FirstFailure, type QueryView, readState } from './read-state.ts';
 
 function problem(code: Problem['code'], retryable: boolean, applied = '5:41'): Problem {
   return {

@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { Session } from '../../../lib/client/session.ts';
 import { decodeTokenCookie } from './token-cookie.ts';
-import type { Slot } from './token-storage.ts';
-import { tokenStorage } from './token-storage.ts';
+import { type Slot, tokenStorage } from './token-storage.ts';
 
 const old = '0123abcd.11111111';
 const current = '0123abcd.22222222';

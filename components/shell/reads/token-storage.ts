@@ -1,6 +1,5 @@
 import type { SessionState, SessionStorage } from '../../../lib/client/session.ts';
-import type { Token } from '../../../lib/contract/token.ts';
-import { formatToken, historiesOf, mergeTokens, parseToken, TokenError } from '../../../lib/contract/token.ts';
+import { type Token, TokenError, formatToken, historiesOf, mergeTokens, parseToken } from '../../../lib/contract/token.ts';
 import { decodeTokenCookie, encodeTokenCookie, tokenCookieName } from './token-cookie.ts';
 
 /** Storage for a single value under a name: a cookie, or a field of localStorage. */

@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement, SubmitEvent } from 'react';
-import { useRef, useState } from 'react';
+import { type ReactElement, type SubmitEvent, useRef, useState } from 'react';
 import { paths } from '../paths.ts';
 import { Button, buttonStyle } from '../../ui/button.tsx';
 import { Field, TextInput } from '../../ui/field.tsx';

@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useEffect, useState } from 'react';
+import { type ReactElement, useEffect, useState } from 'react';
 import type { Readiness } from '../../../lib/contract/schemas/cluster.ts';
 import { Notice } from '../../ui/notice.tsx';
 

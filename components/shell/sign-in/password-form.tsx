@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement, RefObject, SubmitEvent } from 'react';
-import { useState } from 'react';
+import { type ReactElement, type RefObject, type SubmitEvent, useState } from 'react';
 import { PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN } from '../../../lib/contract/users.ts';
 import { Button } from '../../ui/button.tsx';
 import { Field, fieldText, TextInput } from '../../ui/field.tsx';

@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useEffect, useEffectEvent, useRef } from 'react';
+import { type ReactElement, useEffect, useEffectEvent, useRef } from 'react';
 import { SESSION_ENDED } from '../strings.ts';
 import { SignInForm } from './sign-in-form.tsx';
 import { buttonStyle } from '../../ui/button.tsx';

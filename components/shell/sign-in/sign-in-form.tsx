@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement, RefObject, SubmitEvent } from 'react';
-import { useState } from 'react';
+import { type ReactElement, type RefObject, type SubmitEvent, useState } from 'react';
 import { Button } from '../../ui/button.tsx';
 import { Field, fieldText, TextInput } from '../../ui/field.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';

@@ -1,8 +1,7 @@
 'use client';
 
 import { useQueryClient } from '@tanstack/react-query';
-import type { ReactElement, ReactNode } from 'react';
-import { Suspense, useCallback, useState } from 'react';
+import { type ReactElement, type ReactNode, Suspense, useCallback, useState } from 'react';
 import { lazyPart } from '../../ui/lazy-part.ts';
 import { NestedDialogContext } from '../../ui/nested-dialog.ts';
 

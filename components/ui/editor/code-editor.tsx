@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useEffect, useEffectEvent, useRef, useState } from 'react';
+import { type ReactElement, useEffect, useEffectEvent, useRef, useState } from 'react';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import { reportMissing } from '../missing-parts.ts';
 import type { ValueFault } from '../../../lib/values/fault.ts';

@@ -1,7 +1,6 @@
 'use client';
 
-import type { ReactElement } from 'react';
-import { useEffect, useRef, useState } from 'react';
+import { type ReactElement, useEffect, useRef, useState } from 'react';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import { cx } from '../cx.ts';
 import { reportMissing } from '../missing-parts.ts';

@@ -2,8 +2,7 @@
  * Builds the container image, and runs it without a daemon: `npm run test:image`. This needs root, and `buildah` and `debootstrap` from
  * Debian. `CONFMAN_IMAGES=DIR` keeps the images in a folder, so that the next run builds only what has changed.
  */
-import { spawn } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { chownSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';

@@ -2,18 +2,16 @@
  * Tests the section about Kubernetes in docs/operating/deployment.md, on processes that are started according to the manifests: `npm run
  * test:kubernetes`.
  */
-import { spawn, spawnSync } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { createNodeClient } from '../../../lib/client/node/create-node-client.ts';
+import { type NodeClient, createNodeClient } from '../../../lib/client/node/create-node-client.ts';
 import { freePorts } from '../../cluster/ports.ts';
 import { until } from '../../cluster/until.ts';
 import { DEPLOY, documents, podProcess, type PodSpec, processOf, restoreCommands } from '../manifests.ts';
-import type { NodeClient } from '../../../lib/client/node/create-node-client.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
 const PODS = ['confman-0', 'confman-1', 'confman-2', 'confman-3'];

@@ -1,12 +1,10 @@
 import { once } from 'node:events';
-import { createServer } from 'node:net';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, createServer } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { eventText, ScriptedServer } from '../testing/scripted-server.ts';
-import { httpFetch } from './http-fetch.ts';
+import { type NodeFetch, httpFetch } from './http-fetch.ts';
 import { undiciFetch } from './undici-fetch.ts';
 import type { FetchInit } from '../fetch.ts';
-import type { NodeFetch } from './http-fetch.ts';
 
 const plain: Omit<FetchInit, 'signal' | 'method' | 'headers'> = { redirect: 'manual', credentials: 'same-origin', cache: 'no-store' };
 

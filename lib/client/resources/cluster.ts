@@ -1,5 +1,5 @@
 import { query } from '../request.ts';
-import { Listing } from '../listing.ts';
+import { Listing, type PageOptions } from '../listing.ts';
 import type {
   ApiKey,
   ApiKeyList,
@@ -21,7 +21,6 @@ import type {
 } from '../../contract/schemas/cluster.ts';
 import type { ReplicaJournal } from '../../contract/schemas/journal.ts';
 import type { Exchange } from '../exchange.ts';
-import type { PageOptions } from '../listing.ts';
 import type { Answer, CallOptions, ReadOptions, WriteOptions } from '../types.ts';
 import type { ActivateKeyRequest, EncryptionStatus, KeyActivated } from '../../contract/schemas/encryption.ts';
 import type { Redaction, RedactionRequest } from '../../contract/schemas/redaction.ts';

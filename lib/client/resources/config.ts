@@ -1,5 +1,5 @@
 import { entryPath, namespacePath } from '../../contract/api-paths.ts';
-import { Listing } from '../listing.ts';
+import { Listing, type PageOptions } from '../listing.ts';
 import { query } from '../request.ts';
 import type {
   BatchAnswer,
@@ -17,7 +17,6 @@ import type {
   WriteAnswer,
 } from '../../contract/schemas/entries.ts';
 import type { Exchange } from '../exchange.ts';
-import type { PageOptions } from '../listing.ts';
 import type { PlainValueOptions, TypedValueOptions } from '../typed-value.ts';
 import type { Answer, ConditionalWriteOptions, ConfirmedWriteOptions, ReadOptions } from '../types.ts';
 import type { PurgeDryRun, PurgeRequest, Purged } from '../../contract/schemas/encryption.ts';

@@ -1,10 +1,9 @@
 import { namespacePath } from '../../contract/api-paths.ts';
-import { Listing } from '../listing.ts';
+import { Listing, type PageOptions } from '../listing.ts';
 import { query } from '../request.ts';
 import type { Comparison } from '../../contract/schemas/compare.ts';
 import type { DeleteNamespaceAnswer, Namespace, NamespaceList, PutNamespaceRequest } from '../../contract/schemas/entries.ts';
 import type { Exchange } from '../exchange.ts';
-import type { PageOptions } from '../listing.ts';
 import type { Answer, ConfirmedWriteOptions, ReadOptions, WriteOptions } from '../types.ts';
 
 export interface CompareOptions extends ReadOptions, PageOptions {

@@ -1,4 +1,4 @@
-import { Listing } from '../listing.ts';
+import { Listing, type PageOptions } from '../listing.ts';
 import { query } from '../request.ts';
 import type { ApiKeyList, CreateKeyAnswer, CreateOwnKeyRequest, RevokeKeyAnswer } from '../../contract/schemas/access.ts';
 import type {
@@ -14,7 +14,6 @@ import type {
   TryAccessRequest,
 } from '../../contract/schemas/people.ts';
 import type { Exchange } from '../exchange.ts';
-import type { PageOptions } from '../listing.ts';
 import type { Answer, ConditionalWriteOptions, ReadOptions, WriteOptions } from '../types.ts';
 import type { RemovedUser } from '../../contract/schemas/users.ts';
 

@@ -1,6 +1,5 @@
 /** A node with one namespace behind an in-memory `fetch`, for tests of views with fake timers. It records what a client tells it. */
-import { CONTAINS_HEADER, isAvailability } from '../../contract/restarts.ts';
-import type { PermitState } from '../../contract/restarts.ts';
+import { CONTAINS_HEADER, type PermitState, isAvailability } from '../../contract/restarts.ts';
 import type { ReportReaderRequest } from '../../contract/schemas/readers.ts';
 import type { PermitRequest } from '../../contract/schemas/restarts.ts';
 import { pause, systemEnvironment } from '../environment.ts';

@@ -1,9 +1,7 @@
 /** An HTTP server for tests. It answers according to a script, and records the requests. */
-import { createServer } from 'node:http';
-import { PROBLEMS, problemType } from '../../contract/problems.ts';
-import type { IncomingHttpHeaders, Server, ServerResponse } from 'node:http';
+import { type IncomingHttpHeaders, type Server, type ServerResponse, createServer } from 'node:http';
+import { PROBLEMS, type ProblemCode, problemType } from '../../contract/problems.ts';
 import type { AddressInfo } from 'node:net';
-import type { ProblemCode } from '../../contract/problems.ts';
 
 export interface Asked {
   readonly method: string;

@@ -1,7 +1,6 @@
 /** Tracks the versions that a view has reached, and the callers that wait for one. */
-import { formatToken, parseToken, REGISTRY_GROUP, TokenError } from '../../contract/token.ts';
+import { REGISTRY_GROUP, type Token, TokenError, formatToken, parseToken } from '../../contract/token.ts';
 import { ConfmanError } from '../errors.ts';
-import type { Token } from '../../contract/token.ts';
 
 export interface Demand {
   readonly token: Token;

@@ -1,6 +1,5 @@
-import { convertValue } from '../typed-value.ts';
+import { type Conversion, convertValue } from '../typed-value.ts';
 import type { FullEntry } from '../resources/config.ts';
-import type { Conversion } from '../typed-value.ts';
 
 const converted = new WeakMap<FullEntry, Conversion & { readonly value: unknown }>();
 

@@ -1,7 +1,6 @@
 /** Schemas for the body of every error (RFC 9457), and for the fields that some codes add. */
 import * as z from 'zod';
-import { PROBLEM_CODES } from '../problems.ts';
-import type { ProblemCode } from '../problems.ts';
+import { PROBLEM_CODES, type ProblemCode } from '../problems.ts';
 import { Entry } from './entries.ts';
 
 /** The part of the request that is wrong. `pointer` is a JSON Pointer into the body. Other parts have their own fields. */

@@ -4,8 +4,7 @@ import { decodeText } from '../decode-text.ts';
 import { isFault } from '../fault.ts';
 import { formatJson, jsonMembers } from '../format-json.ts';
 import { yamlTexts } from '../yaml-entries.ts';
-import type { Found, FoundSetting, Remark } from './types.ts';
-import { SourceError } from './types.ts';
+import { type Found, type FoundSetting, type Remark, SourceError } from './types.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 

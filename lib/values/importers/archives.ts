@@ -4,8 +4,7 @@ import { decodeText } from '../decode-text.ts';
 import { readProperties } from '../properties.ts';
 import { valueFault } from '../value-fault.ts';
 import { yamlData } from '../yaml-entries.ts';
-import type { Found, FoundSetting, Remark, SourceFile } from './types.ts';
-import { SourceError } from './types.ts';
+import { type Found, type FoundSetting, type Remark, SourceError, type SourceFile } from './types.ts';
 
 /** Largest size of an archive when unpacked; ordinary ones hold texts of a few kilobytes each. */
 const ARCHIVE_BYTES_MAX = 256 * 1024 * 1024;

@@ -1,8 +1,7 @@
 import { strToU8, zipSync } from 'fflate';
 import { describe, expect, test } from 'vitest';
-import type { PlaceOptions, Source } from './convert.ts';
 import { parseDocument } from '../documents.ts';
-import { convertSource } from './convert.ts';
+import { type PlaceOptions, type Source, convertSource } from './convert.ts';
 
 const nowhere: PlaceOptions = { namespace: null, split: null, existing: new Set() };
 const file = (path: string, content: string | Uint8Array) => ({ path, bytes: typeof content === 'string' ? strToU8(content) : content });

@@ -3,13 +3,11 @@ import { keyFault, namespaceFault } from '../../contract/names.ts';
 import { homeOf } from '../../contract/paths.ts';
 import { ROOT_NAMESPACE } from '../../contract/hierarchy.ts';
 import { decodeText } from '../decode-text.ts';
-import { documentFault, parseDocument, IMPORT_FORMATS } from '../documents.ts';
-import type { ImportFormat } from '../documents.ts';
+import { IMPORT_FORMATS, type ImportFormat, documentFault, parseDocument } from '../documents.ts';
 import type { Shape } from '../shape.ts';
 import { jsonOf, readConsul, readEtcd, readKubernetes, readVault } from './api-output.ts';
 import { readApollo, readNacos, unzip } from './archives.ts';
-import type { Found, FoundSetting, Remark, SourceFile } from './types.ts';
-import { SourceError } from './types.ts';
+import { type Found, type FoundSetting, type Remark, SourceError, type SourceFile } from './types.ts';
 
 export const SOURCES = ['consul', 'etcd', 'vault', 'kubernetes', 'apollo', 'nacos', 'spring', ...IMPORT_FORMATS] as const;
 export type Source = (typeof SOURCES)[number];

@@ -1,7 +1,6 @@
 /** INI without a dialect: the syntax that Python's configparser, PHP, git and MySQL share, and continuation lines. */
-import { aroundSubsection, assignment, inQuotes, invalidLine } from './dialect.ts';
+import { type Dialect, type Setting, aroundSubsection, assignment, inQuotes, invalidLine } from './dialect.ts';
 import { continued, statementsOf } from './python.ts';
-import type { Dialect, Setting } from './dialect.ts';
 
 const SECTION = /^\[([^\]]+)\]\s*(?:[#;].*)?$/;
 const QUOTED = /^(?:"((?:[^"\\]|\\.)*)"|'([^']*)')\s*(?:[#;].*)?$/;

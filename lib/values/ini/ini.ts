@@ -3,7 +3,7 @@ import { groupBy } from '../../kernel/group-by.ts';
 import { jsonChildren } from '../format-json.ts';
 import { jsonValue } from '../json-entries.ts';
 import { COMMON } from './common.ts';
-import { inQuotes } from './dialect.ts';
+import { type Dialect, type Setting, inQuotes } from './dialect.ts';
 import { GIT } from './git.ts';
 import { INCLUDE, MYSQL } from './mysql.ts';
 import { inSections, noteReordering } from './order.ts';
@@ -11,7 +11,6 @@ import { PHP } from './php.ts';
 import { PYTHON } from './python.ts';
 import type { OnNote, ParsedEntry } from '../entry.ts';
 import type { IniDialect, Shape } from '../shape.ts';
-import type { Dialect, Setting } from './dialect.ts';
 
 const DIALECTS: Readonly<Record<IniDialect, Dialect>> = { python: PYTHON, git: GIT, mysql: MYSQL, php: PHP };
 

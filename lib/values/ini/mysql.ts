@@ -1,6 +1,5 @@
 /** INI as MySQL and MariaDB read their option files. An include is a setting outside all sections, and is not followed. */
-import { afterSection, assignment, inQuotes, invalidLine, outsideSection } from './dialect.ts';
-import type { Dialect, Setting } from './dialect.ts';
+import { type Dialect, type Setting, afterSection, assignment, inQuotes, invalidLine, outsideSection } from './dialect.ts';
 
 /** Matches the name of a directive, which only this dialect has. */
 export const INCLUDE = /^(!include(?:dir)?)(?=[ \t]|$)/m;

@@ -1,11 +1,10 @@
 /** An export sorts by key. Where that changes which value a program takes, the import has to say so. */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { gitValues, mysqlArguments } from '../testing/parsers.ts';
+import { type Parser, gitValues, mysqlArguments } from '../testing/parsers.ts';
 import { readIni, writeIni } from './ini.ts';
 import type { DocumentNote } from '../entry.ts';
 import type { IniDialect } from '../shape.ts';
-import type { Parser } from '../testing/parsers.ts';
 
 function roundTrip(text: string, dialect: IniDialect): { readonly notes: readonly DocumentNote[]; readonly exported: string } {
   const notes: DocumentNote[] = [];

@@ -1,7 +1,6 @@
 /** INI as PHP reads `php.ini`. Constants, expressions and variables are not evaluated. */
 import { lineFinder } from '../fault.ts';
-import { afterSection, assignment, inQuotes, invalidLine } from './dialect.ts';
-import type { Dialect, Setting } from './dialect.ts';
+import { type Dialect, type Setting, afterSection, assignment, inQuotes, invalidLine } from './dialect.ts';
 
 /** Matches white space, a comment, a section header, or a name with its equals sign. */
 const STATEMENT = /\s+|[#;][^\n]*|\[([^\]\n]+)\]|([^=;"[\n]+(?:\[[^\]\n]*\][ \t]*)?)=[ \t]*/y;

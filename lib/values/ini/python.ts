@@ -1,6 +1,5 @@
 /** INI as Python's configparser reads it with its default options. Names keep their case, and nothing is interpolated. */
-import { assignment, invalidLine, outsideSection } from './dialect.ts';
-import type { Dialect, Setting } from './dialect.ts';
+import { type Dialect, type Setting, assignment, invalidLine, outsideSection } from './dialect.ts';
 
 const INTERPOLATED = 'it is stored as written, though configparser interpolates % in it';
 

@@ -3,8 +3,7 @@
  * who signs in as "ann" gets the claims under "ann" in the file, which is read at each sign-in.
  */
 import { readFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { RequestListener } from 'node:http';
+import { type RequestListener, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Provider } from 'oidc-provider';
 import type { PeopleClaims } from './provider-process.ts';

@@ -1,13 +1,11 @@
 /** Runs every command with every global option, and checks that the option either has its effect or is reported. */
 import { rmSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
-import { problem, ScriptedServer } from '../../../lib/client/testing/scripted-server.ts';
+import { type Asked, ScriptedServer, problem } from '../../../lib/client/testing/scripted-server.ts';
 import { COMMANDS, createProgram } from '../program.ts';
 import { CliFixture } from '../testing/cli-fixture.ts';
-import { captureIo } from '../testing/test-io.ts';
+import { type Ended, captureIo } from '../testing/test-io.ts';
 import { apiKey } from '../testing/test-node.ts';
-import type { Asked } from '../../../lib/client/testing/scripted-server.ts';
-import type { Ended } from '../testing/test-io.ts';
 
 const cli = new CliFixture();
 

@@ -1,7 +1,6 @@
 /** Flattens declarations to the list of commands that the help and the reference show. */
-import { SECTIONS } from './sections.ts';
+import { SECTIONS, type Section } from './sections.ts';
 import type { CommandDeclaration, Declaration, Documented } from '../declaration.ts';
-import type { Section } from './sections.ts';
 
 export interface CommandInfo extends Pick<CommandDeclaration, 'kind' | 'examples'> {
   /** Name with that of the parent command, such as `keys create`. */

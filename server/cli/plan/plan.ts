@@ -2,7 +2,7 @@
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import { formatOfExport } from '../../../lib/values/documents.ts';
 import { typeOfFile, typeOfName } from '../../../lib/values/file-type.ts';
-import { planEntry } from '../../../lib/changes/plan-import.ts';
+import { type PlanOptions as TypeOptions, type Typed, planEntry } from '../../../lib/changes/plan-import.ts';
 import { valueFault } from '../../../lib/values/value-fault.ts';
 import { unreadableFile, unreadableOver } from '../../../lib/values/unreadable-file.ts';
 import { CONFLICT, conflictLine } from '../../../lib/values/whole-file.ts';
@@ -12,20 +12,17 @@ import { CommandError } from '../exit.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { Coverage } from './coverage.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
-import { pruneOptions, Pruner } from './prune.ts';
-import { locationOf, originOf } from './source.ts';
+import { type PruneOptions, Pruner, pruneOptions } from './prune.ts';
+import { type Note, type Origin, type Refused, type SourceEntry, type SourceReader, locationOf, originOf } from './source.ts';
 import type { ReadOptions } from '../../../lib/client/types.ts';
 import type { BatchOperation, Entry } from '../../../lib/contract/schemas/entries.ts';
 import type { WriteOrder } from '../../../lib/changes/write-order.ts';
 import { readPolicies } from '../read-policies.ts';
 import { Linked } from './linked.ts';
 import { type ResolvedRow, outcomesOf } from './preview.ts';
-import type { PlanOptions as TypeOptions, Typed } from '../../../lib/changes/plan-import.ts';
 import { operationOf } from '../../../lib/changes/operation.ts';
 import type { Connection } from '../connect.ts';
 import type { Run } from '../declaration.ts';
-import type { PruneOptions } from './prune.ts';
-import type { Note, Origin, Refused, SourceEntry, SourceReader } from './source.ts';
 
 export interface Change extends Origin {
   readonly namespace: string;

@@ -2,11 +2,10 @@
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
 import { flagOption, listOption, warnOfOptions } from '../arguments.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
-import { originOf } from './source.ts';
+import { type Kept, type Note, type Refused, type Source, originOf } from './source.ts';
 import type { Entry } from '../../../lib/contract/schemas/entries.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import type { Run } from '../declaration.ts';
-import type { Kept, Note, Refused, Source } from './source.ts';
 
 export interface PruneOptions {
   /** Patterns of keys, or of `namespace/key`, that are never deleted. */

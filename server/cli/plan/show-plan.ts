@@ -5,12 +5,11 @@ import { EXIT } from '../exit.ts';
 import { readPolicies } from '../read-policies.ts';
 import { printable } from '../text-table.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
-import { actionOf, planReads } from './plan.ts';
+import { type Change, type Plan, actionOf, planReads } from './plan.ts';
 import { resolvedBlocks, resolvedData } from './show-preview.ts';
 import { locationOf } from './source.ts';
 import { type Side, shownValues, typesText, valueLines } from './value-lines.ts';
 import type { Connection } from '../connect.ts';
-import type { Change, Plan } from './plan.ts';
 
 type SecrecyOf = (change: Change) => Secrecy;
 

@@ -2,10 +2,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach } from 'vitest';
-import { TestWorkspace } from './test-io.ts';
+import { type Ended, type TestProcess, TestWorkspace } from './test-io.ts';
 import { apiKey, TestNode } from './test-node.ts';
 import type { TestApiOptions } from '../../features/testing/test-api.ts';
-import type { Ended, TestProcess } from './test-io.ts';
 
 export class CliFixture {
   api!: TestNode;

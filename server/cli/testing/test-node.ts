@@ -1,14 +1,11 @@
 /** The real API on an in-memory cluster, behind a proxy that records requests and can inject failures. */
-import { request } from 'node:http';
+import { type ServerResponse, request } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import { ScriptedServer } from '../../../lib/client/testing/scripted-server.ts';
+import { type Asked, type Scripted, ScriptedServer } from '../../../lib/client/testing/scripted-server.ts';
 import { TEST_ADMIN_SECRET } from '../../engine/testing/test-cluster.ts';
-import { startTestApis } from '../../features/testing/test-api.ts';
+import { type TestApiOptions, type TestApis, startTestApis } from '../../features/testing/test-api.ts';
 import { toEntry } from '../../services/rows.ts';
-import type { ServerResponse } from 'node:http';
-import type { Asked, Scripted } from '../../../lib/client/testing/scripted-server.ts';
 import type { Entry, EntryType } from '../../../lib/contract/model.ts';
-import type { TestApiOptions, TestApis } from '../../features/testing/test-api.ts';
 import type { CommandBody } from '../../state/types.ts';
 
 export const apiKey = TEST_ADMIN_SECRET;

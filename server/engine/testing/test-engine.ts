@@ -4,27 +4,27 @@ import type { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import type { Genesis } from '../../state/genesis.ts';
 import type { Applied, Query, QueryName, ReadAnswer, StateIdentity, StateReader } from '../../state/types.ts';
-import { ReplicaUnavailableError } from '../types.ts';
-import type {
-  BackupOutcome,
-  Engine,
-  GroupView,
-  HealthCheck,
-  LabState,
-  MemberChange,
-  MemberChangeOutcome,
-  MemberRefusal,
-  MetricSample,
-  ProposeOptions,
-  ProposeOutcome,
-  ProposedCommand,
-  ReadIndexOutcome,
-  RelayAnswer,
-  RelayOutcome,
-  RelayRequest,
-  ReplicaCondition,
-  WaitOptions,
-  WaitOutcome,
+import {
+  type BackupOutcome,
+  type Engine,
+  type GroupView,
+  type HealthCheck,
+  type LabState,
+  type MemberChange,
+  type MemberChangeOutcome,
+  type MemberRefusal,
+  type MetricSample,
+  type ProposeOptions,
+  type ProposeOutcome,
+  type ProposedCommand,
+  type ReadIndexOutcome,
+  type RelayAnswer,
+  type RelayOutcome,
+  type RelayRequest,
+  type ReplicaCondition,
+  ReplicaUnavailableError,
+  type WaitOptions,
+  type WaitOutcome,
 } from '../types.ts';
 import type { ProposalFate, TestCluster } from './test-cluster.ts';
 import { Gate } from './gate.ts';

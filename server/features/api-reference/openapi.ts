@@ -2,8 +2,7 @@
 import * as z from 'zod';
 import { PROBLEMS } from '../../../lib/contract/problems.ts';
 import { Problem } from '../../../lib/contract/schemas/problem.ts';
-import type { AnyRoute, RouteKind } from '../../http/route.ts';
-import { parametersOf } from '../../http/route.ts';
+import { type AnyRoute, type RouteKind, parametersOf } from '../../http/route.ts';
 
 type Json = Record<string, unknown>;
 

@@ -2,14 +2,11 @@
 import * as audit from '../../../lib/contract/schemas/audit.ts';
 import * as queries from '../../../lib/contract/schemas/queries.ts';
 import { namespaceFault } from '../../../lib/contract/names.ts';
-import { exportAudit, listAudit } from './audit.ts';
-import type { AuditFilter } from './audit.ts';
+import { type AuditFilter, exportAudit, listAudit } from './audit.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { readAnswer } from '../../http/response.ts';
-import type { Answer } from '../../http/response.ts';
+import { type Answer, readAnswer } from '../../http/response.ts';
 import { weightOf } from '../../http/negotiation.ts';
-import { route } from '../../http/route.ts';
-import type { RouteContext } from '../../http/route.ts';
+import { type RouteContext, route } from '../../http/route.ts';
 
 const NDJSON = 'application/x-ndjson';
 

@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { answerProof, isProof, joinKey, questionProof } from '../../auth/join-proof.ts';
-import type { TestApis } from '../testing/test-api.ts';
-import { startTestApis } from '../testing/test-api.ts';
+import { type TestApis, startTestApis } from '../testing/test-api.ts';
 
 const key = joinKey('a secret of the test cluster');
 const nonce = 'ab'.repeat(32);

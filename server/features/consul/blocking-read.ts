@@ -3,8 +3,7 @@
  * node it asks.
  */
 import type { ConsistencyMode } from '../../../lib/contract/model.ts';
-import { formatVersion, parseToken } from '../../../lib/contract/token.ts';
-import type { Token } from '../../../lib/contract/token.ts';
+import { type Token, formatVersion, parseToken } from '../../../lib/contract/token.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import type { ReadFacts } from '../../services/errors.ts';

@@ -1,7 +1,6 @@
 /** Answers of Consul's protocol: JSON or plain text, with the headers that Consul's clients expect. */
 import { PROBLEMS } from '../../../lib/contract/problems.ts';
-import type { ReadFacts } from '../../services/errors.ts';
-import { ClientGone } from '../../services/errors.ts';
+import { ClientGone, type ReadFacts } from '../../services/errors.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { WroteFacts } from '../../http/response.ts';
 import type { ApiReply, ApiRequest } from '../../http/exchange.ts';

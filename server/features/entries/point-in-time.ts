@@ -2,8 +2,7 @@
 import { InstantText } from '../../../lib/contract/schemas/queries.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { ServiceError } from '../../services/errors.ts';
-import type { ReadFacts } from '../../services/errors.ts';
+import { type ReadFacts, ServiceError } from '../../services/errors.ts';
 import { versionPosition } from '../../services/routing/version-position.ts';
 import { reachingCursor } from '../../services/lists/cursor.ts';
 

@@ -15,13 +15,11 @@ import { restoreEntry } from './restore-entry.ts';
 import { searchEntries } from './search-entries.ts';
 import { dryRunBatch, writeBatch } from './write-batch.ts';
 import { toEntry } from '../../services/rows.ts';
-import { cachedJsonBody, jsonBody, readAnswer, wroteAnswer } from '../../http/response.ts';
-import type { Answer } from '../../http/response.ts';
+import { type Answer, cachedJsonBody, jsonBody, readAnswer, wroteAnswer } from '../../http/response.ts';
 import { BATCH_BODY_BYTES_MAX, entryBodyBytesMax } from '../../http/limits.ts';
 import { VALUE_CONTENT_TYPE, representationOf, wantsJson } from '../../http/negotiation.ts';
 import { entityTag, entryPrecondition, isUnchanged } from '../../http/preconditions.ts';
-import { route } from '../../http/route.ts';
-import type { RouteContext } from '../../http/route.ts';
+import { type RouteContext, route } from '../../http/route.ts';
 
 const ENTRY = '/api/v1/namespaces/:namespace/config/:key';
 const WRITE_HEADERS = {

@@ -10,8 +10,7 @@ import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { versionPosition } from '../../services/routing/version-position.ts';
 import { dryRunEntries } from './dry-run.ts';
-import { writeEntries } from './write-entries.ts';
-import type { OperationInput } from './write-entries.ts';
+import { type OperationInput, writeEntries } from './write-entries.ts';
 
 interface BatchInput {
   readonly namespace: string;

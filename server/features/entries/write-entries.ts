@@ -11,8 +11,7 @@ import type {
 } from '../../state/types.ts';
 import type { WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { revalidatePut, validatePut } from './validate-put.ts';
-import type { PutInput } from './validate-put.ts';
+import { type PutInput, revalidatePut, validatePut } from './validate-put.ts';
 import { refusalOf } from '../../services/write/refusals.ts';
 import { writeCommand, writeDeadline } from '../../services/write/write-command.ts';
 import { requireLevelAt } from '../../services/rules/documents.ts';

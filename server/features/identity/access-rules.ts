@@ -1,21 +1,19 @@
 /** Access rules: they grant rights to people and workloads by what an issuer claims about them. For administrators of the whole cluster. */
 import { IDENTITY_LEVEL } from '../../../lib/contract/command-levels.ts';
-import type {
-  AccessRuleChange,
-  AccessRuleDocument,
-  AccessRuleHistory,
-  AccessRuleList,
-  PutAccessRuleRequest,
-  TryAccessAnswer,
-  TryAccessRequest,
+import {
+  AccessRule,
+  type AccessRuleChange,
+  type AccessRuleDocument,
+  type AccessRuleHistory,
+  type AccessRuleList,
+  type PutAccessRuleRequest,
+  type TryAccessAnswer,
+  type TryAccessRequest,
 } from '../../../lib/contract/schemas/people.ts';
-import { AccessRule } from '../../../lib/contract/schemas/people.ts';
 import { widenings } from '../../../lib/contract/rule-changes.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
-import { fits, grantOf, grantsOf, isSimilarIssuer, missOf } from '../../auth/access-rules.ts';
-import type { Claims } from '../../auth/access-rules.ts';
-import { mayAdminister } from '../../auth/principal.ts';
-import type { Grant, Principal } from '../../auth/principal.ts';
+import { type Claims, fits, grantOf, grantsOf, isSimilarIssuer, missOf } from '../../auth/access-rules.ts';
+import { type Grant, type Principal, mayAdminister } from '../../auth/principal.ts';
 import { removedUserOf } from '../../auth/rule-table.ts';
 import type { DocumentRow } from '../../state/types.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';

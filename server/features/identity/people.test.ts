@@ -3,8 +3,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { freePorts } from '../../../e2e/cluster/ports.ts';
 import { ProviderProcess, TestBrowser } from '../../auth/testing/provider-process.ts';
 import { SYSTEM_SOURCES } from '../../services/settings.ts';
-import { startTestApis } from '../testing/test-api.ts';
-import type { TestApis } from '../testing/test-api.ts';
+import { type TestApis, startTestApis } from '../testing/test-api.ts';
 
 let provider: ProviderProcess;
 let apis: TestApis;

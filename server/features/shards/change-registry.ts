@@ -9,8 +9,17 @@ import type {
   ShardPlan,
 } from '../../../lib/contract/schemas/shards.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
-import type { RefusedChange, RegistryChange, RegistryRecord } from '../../shards/changes.ts';
-import { abortMove as abort, changeRoutes, creationFault, planChange, retireGroup as retire, routingFault } from '../../shards/changes.ts';
+import {
+  type RefusedChange,
+  type RegistryChange,
+  type RegistryRecord,
+  abortMove as abort,
+  changeRoutes,
+  creationFault,
+  planChange,
+  retireGroup as retire,
+  routingFault,
+} from '../../shards/changes.ts';
 import { balance } from '../../shards/plan.ts';
 import type { Registry } from '../../shards/registry.ts';
 import type { Routing } from '../../shards/types.ts';

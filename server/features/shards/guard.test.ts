@@ -3,8 +3,7 @@
  * it receives.
  */
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { GroupWorld } from '../../engine/testing/group-world.ts';
-import type { Fate } from '../../engine/testing/group-world.ts';
+import { type Fate, GroupWorld } from '../../engine/testing/group-world.ts';
 import { planChange } from '../../shards/changes.ts';
 import type { CommandBody } from '../../state/types.ts';
 import { ShardJob } from './job.ts';

@@ -2,8 +2,7 @@
 import type { FastifyInstance, LightMyRequestResponse } from 'fastify';
 import { afterEach } from 'vitest';
 import { TEST_ADMIN_SECRET } from '../../engine/testing/test-cluster.ts';
-import { startTestApis } from './test-api.ts';
-import type { TestApiOptions, TestApis } from './test-api.ts';
+import { type TestApiOptions, type TestApis, startTestApis } from './test-api.ts';
 
 export const ENTRY = '/api/v1/namespaces/a/config/k';
 

@@ -1,8 +1,7 @@
 /** API applications over a test cluster. Tests inject requests, or let them listen on free loopback ports. */
 import type { FastifyInstance } from 'fastify';
 import { pino } from 'pino';
-import { TEST_ADMIN_SECRET, TestCluster } from '../../engine/testing/test-cluster.ts';
-import type { TestClusterOptions } from '../../engine/testing/test-cluster.ts';
+import { TEST_ADMIN_SECRET, TestCluster, type TestClusterOptions } from '../../engine/testing/test-cluster.ts';
 import { LOG_REDACTION } from '../../http/logging.ts';
 import type { Sources } from '../../services/settings.ts';
 import { createApi } from '../create-api.ts';

@@ -23,10 +23,8 @@ import type { StartPosition } from '../../services/streams/moved-changes.ts';
 import { READERS_MS, ReadersFollower } from './reader-events.ts';
 import type { Readers } from '../../services/streams/readers.ts';
 import type { StatusFeed } from '../../services/streams/status-feed.ts';
-import { Alarm, framesOf } from '../../services/streams/stream-event.ts';
-import type { EventSink, EventStream, StreamEvent } from '../../services/streams/stream-event.ts';
-import { sinceToken, streamStart } from './watch.ts';
-import type { WatchInput } from './watch.ts';
+import { Alarm, type EventSink, type EventStream, type StreamEvent, framesOf } from '../../services/streams/stream-event.ts';
+import { type WatchInput, sinceToken, streamStart } from './watch.ts';
 
 const IDLE_MS = 5_000;
 const PAGE_ROWS = 100;

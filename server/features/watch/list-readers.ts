@@ -1,8 +1,7 @@
 /** Lists the readers of a namespace on all nodes, and compares each with the present value of an entry. */
 import { keyFault, namespaceFault } from '../../../lib/contract/names.ts';
-import { formatToken, parseToken } from '../../../lib/contract/token.ts';
+import { type Token, formatToken, parseToken } from '../../../lib/contract/token.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
-import type { Token } from '../../../lib/contract/token.ts';
 import type { ReaderList, ReaderRow } from '../../../lib/contract/schemas/readers.ts';
 import { encodePrincipal } from '../../auth/principal.ts';
 import type { Call } from '../../services/call.ts';
@@ -13,8 +12,7 @@ import { getEntry } from '../entries/get-entry.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
 import { toEntry } from '../../services/rows.ts';
-import { mergeReaders } from '../../services/streams/readers.ts';
-import type { KnownReader, Readers } from '../../services/streams/readers.ts';
+import { type KnownReader, type Readers, mergeReaders } from '../../services/streams/readers.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 
 /** Longest time that another node may take to answer. Nodes that take longer are named in the result. */

@@ -1,10 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { createClient } from '../../../lib/client/create-client.ts';
-import type { ConfmanClient } from '../../../lib/client/create-client.ts';
+import { type ConfmanClient, createClient } from '../../../lib/client/create-client.ts';
 import type { ReaderList } from '../../../lib/contract/schemas/readers.ts';
-import type { TestApis } from '../testing/test-api.ts';
-import { startTestApis } from '../testing/test-api.ts';
+import { type TestApis, startTestApis } from '../testing/test-api.ts';
 
 /** Time limit that is long enough on a busy machine. */
 const PATIENCE = { timeout: 20_000 };

@@ -1,6 +1,5 @@
 /** Streams changes to consumers: one event per applied command, in log order and without gaps. */
-import { DEFAULT_GROUP, TokenError, parseToken } from '../../../lib/contract/token.ts';
-import type { Token } from '../../../lib/contract/token.ts';
+import { DEFAULT_GROUP, type Token, TokenError, parseToken } from '../../../lib/contract/token.ts';
 import { formatSources } from '../../../lib/contract/inheritance.ts';
 import { mayIn } from '../../auth/principal.ts';
 import { keyMissing, missingKeyIds } from '../../libraries/encryption/keyring.ts';
@@ -8,8 +7,7 @@ import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { bookmarkEvent } from '../../services/streams/change-events.ts';
 import { startPositions } from '../../services/streams/change-feed.ts';
-import { ServiceError } from '../../services/errors.ts';
-import type { ReadFacts } from '../../services/errors.ts';
+import { type ReadFacts, ServiceError } from '../../services/errors.ts';
 import { factsOf, fanOut } from '../../services/lists/fan-out.ts';
 import { type NeededGroups, groupsOfNamespace } from '../../services/lists/needed-groups.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';

@@ -3,8 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
 import type { AnyRoute } from '../route.ts';
 import { routeTable } from '../../features/route-table.ts';
-import { fresh, expectProblem } from '../testing/suite-api.ts';
-import type { SuiteAnswer, SuiteApi, SuiteTarget } from '../testing/suite-api.ts';
+import { type SuiteAnswer, type SuiteApi, type SuiteTarget, expectProblem, fresh } from '../testing/suite-api.ts';
 
 const samplePath = ({ path }: AnyRoute): string =>
   path.replace(':namespace', 'a').replace(':key', 'k').replace(':group', 'default').replace(':id', 'x').replace(':name', 'x');

@@ -3,8 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { entryPath } from '../../../lib/contract/api-paths.ts';
 import { type BackupHeader, BackupReader } from '../../libraries/backup/format.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
-import { expectProblem, fresh } from '../testing/suite-api.ts';
-import type { SuiteApi, SuiteTarget } from '../testing/suite-api.ts';
+import { type SuiteApi, type SuiteTarget, expectProblem, fresh } from '../testing/suite-api.ts';
 
 interface Fetched {
   readonly response: Response;

@@ -1,8 +1,7 @@
 /** The hybrid clock as clients see it: a write that sends back an earlier answer's clock value is ordered after it. */
 import { describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
-import { expectProblem, fresh } from '../testing/suite-api.ts';
-import type { SuiteAnswer, SuiteApi } from '../testing/suite-api.ts';
+import { type SuiteAnswer, type SuiteApi, expectProblem, fresh } from '../testing/suite-api.ts';
 
 const CLOCK = /^\d{13}-[0-9a-f]{4}-[A-Za-z0-9][\w.-]*$/;
 

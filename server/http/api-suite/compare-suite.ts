@@ -1,7 +1,6 @@
 /** Comparisons of namespaces, and lists of entries at earlier versions and times. */
 import { describe, expect, test } from 'vitest';
-import { fresh } from '../testing/suite-api.ts';
-import type { SuiteAnswer, SuiteApi } from '../testing/suite-api.ts';
+import { type SuiteAnswer, type SuiteApi, fresh } from '../testing/suite-api.ts';
 
 interface Cell {
   readonly state: string;

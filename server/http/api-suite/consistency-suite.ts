@@ -2,8 +2,7 @@
 import { request as httpRequest } from 'node:http';
 import { afterEach, describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
-import { firstError, fresh, expectProblem } from '../testing/suite-api.ts';
-import type { SuiteAnswer, SuiteApi, SuiteTarget } from '../testing/suite-api.ts';
+import { type SuiteAnswer, type SuiteApi, type SuiteTarget, expectProblem, firstError, fresh } from '../testing/suite-api.ts';
 
 const HISTORY = /^[0-9a-f]{8}\.[0-9a-f]{8}\/[1-9][0-9]*:[1-9][0-9]*$/;
 

@@ -1,8 +1,7 @@
 /** Entries: answers to writes, and what later reads return. */
 import { describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
-import { firstError, fresh, expectProblem } from '../testing/suite-api.ts';
-import type { SuiteApi, SuiteTarget } from '../testing/suite-api.ts';
+import { type SuiteApi, type SuiteTarget, expectProblem, firstError, fresh } from '../testing/suite-api.ts';
 
 const HARD_NAMES = [
   'db/url',

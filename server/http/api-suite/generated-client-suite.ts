@@ -7,8 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { generateApi } from 'swagger-typescript-api';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { fresh } from '../testing/suite-api.ts';
-import type { SuiteApi, SuiteTarget } from '../testing/suite-api.ts';
+import { type SuiteApi, type SuiteTarget, fresh } from '../testing/suite-api.ts';
 import { openapiViolations } from '../../features/api-reference/testing/openapi-violations.ts';
 
 const COMPILER = join(import.meta.dirname, '../../../node_modules/.bin/tsc');

@@ -1,8 +1,7 @@
 /** History, restores, batches, namespaces, search and audit. */
 import { describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
-import { firstError, fresh, expectProblem } from '../testing/suite-api.ts';
-import type { SuiteAnswer, SuiteApi, SuiteTarget } from '../testing/suite-api.ts';
+import { type SuiteAnswer, type SuiteApi, type SuiteTarget, expectProblem, firstError, fresh } from '../testing/suite-api.ts';
 
 const BATCH_BYTES_MAX = 4 * 1024 * 1024;
 

@@ -1,8 +1,7 @@
 /** Writes that are repeated under one idempotency key. */
 import { describe, expect, test } from 'vitest';
 import { entryPath } from '../../../lib/contract/api-paths.ts';
-import { expectProblem, fresh } from '../testing/suite-api.ts';
-import type { SuiteApi } from '../testing/suite-api.ts';
+import { type SuiteApi, expectProblem, fresh } from '../testing/suite-api.ts';
 
 export function idempotencySuite(api: SuiteApi): void {
   const path = (): string => entryPath(fresh('once'), 'k');

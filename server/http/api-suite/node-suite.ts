@@ -1,8 +1,7 @@
 /** What a node says of itself: probes, metrics, the state of the cluster, and the description of the API. */
 import { describe, expect, test } from 'vitest';
 import { routeTable } from '../../features/route-table.ts';
-import { expectProblem } from '../testing/suite-api.ts';
-import type { SuiteApi } from '../testing/suite-api.ts';
+import { type SuiteApi, expectProblem } from '../testing/suite-api.ts';
 
 export function nodeSuite(api: SuiteApi): void {
   describe('this node', () => {

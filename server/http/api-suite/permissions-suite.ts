@@ -1,8 +1,7 @@
 /** Rights on every route of the table: a route that is not declared open needs a key. */
 import { describe, expect, test } from 'vitest';
 import { hasRight } from '../../auth/principal.ts';
-import { fresh } from '../testing/suite-api.ts';
-import type { SuiteApi } from '../testing/suite-api.ts';
+import { type SuiteApi, fresh } from '../testing/suite-api.ts';
 import type { AnyRoute } from '../route.ts';
 import { routeTable } from '../../features/route-table.ts';
 

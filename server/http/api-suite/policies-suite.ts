@@ -1,7 +1,6 @@
 /** Policies of paths: their contents, where they apply, and what they prevent. */
 import { describe, expect, test } from 'vitest';
-import { fresh } from '../testing/suite-api.ts';
-import type { SuiteApi } from '../testing/suite-api.ts';
+import { type SuiteApi, fresh } from '../testing/suite-api.ts';
 
 const policyOf = (path: string): string => `/api/v1/namespaces/${encodeURIComponent(path)}/policy`;
 const LATEST = { headers: { 'x-confman-consistency': 'linearizable' } };

@@ -3,8 +3,7 @@ import { request as rawRequest } from 'node:http';
 import { connect } from 'node:net';
 import { describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
-import { firstError, fresh, expectProblem } from '../testing/suite-api.ts';
-import type { SuiteApi, SuiteTarget } from '../testing/suite-api.ts';
+import { type SuiteApi, type SuiteTarget, expectProblem, firstError, fresh } from '../testing/suite-api.ts';
 
 const MiB = 1024 * 1024;
 

@@ -19,8 +19,7 @@ import { requestsSuite } from './requests-suite.ts';
 import { resolvedSuite } from './resolved-suite.ts';
 import { sessionsSuite } from './sessions-suite.ts';
 import { streamsSuite } from './streams-suite.ts';
-import { SuiteApi } from '../testing/suite-api.ts';
-import type { SuiteTarget } from '../testing/suite-api.ts';
+import { SuiteApi, type SuiteTarget } from '../testing/suite-api.ts';
 
 /** What can be another one on a cluster: the way to the routes, the log, or what serves the reads. */
 type Part = 'door' | 'log' | 'agent';

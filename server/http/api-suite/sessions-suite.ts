@@ -1,8 +1,7 @@
 /** Sessions of browsers: cookies, and from which pages they count. */
 import { describe, expect, test } from 'vitest';
 import { entryPath } from '../../../lib/contract/api-paths.ts';
-import { fresh, expectProblem } from '../testing/suite-api.ts';
-import type { SuiteAnswer, SuiteApi, SuiteTarget } from '../testing/suite-api.ts';
+import { type SuiteAnswer, type SuiteApi, type SuiteTarget, expectProblem, fresh } from '../testing/suite-api.ts';
 
 export function sessionsSuite(api: SuiteApi, target: SuiteTarget): void {
   describe('sessions', () => {

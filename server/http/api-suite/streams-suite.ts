@@ -2,10 +2,8 @@
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { WatchEvent } from '../../../lib/contract/schemas/audit.ts';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
-import { EventReader } from '../testing/sse.ts';
-import type { Received } from '../testing/sse.ts';
-import { fresh, expectProblem } from '../testing/suite-api.ts';
-import type { SuiteApi, SuiteTarget } from '../testing/suite-api.ts';
+import { EventReader, type Received } from '../testing/sse.ts';
+import { type SuiteApi, type SuiteTarget, expectProblem, fresh } from '../testing/suite-api.ts';
 
 type Change = Readonly<Record<string, unknown>>;
 

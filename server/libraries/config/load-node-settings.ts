@@ -5,12 +5,11 @@ import { allSettingNames } from './setting-names.ts';
 import { parseFlags } from './flags.ts';
 import { nodeTable } from './node-table.ts';
 import { parseSettingsYaml } from './settings-yaml.ts';
-import { resolveSettings, SettingsError } from './sources.ts';
+import { type ReadText, type Resolved, SettingsError, resolveSettings } from './sources.ts';
 import { formatHostPort, isLoopback, isWildcard } from './units.ts';
 import { parseTrustedIssuers } from '../../auth/trusted-issuers.ts';
 import type { OidcSettings } from '../../auth/oidc-settings.ts';
 import type { NodeSettings } from './node-settings.ts';
-import type { ReadText, Resolved } from './sources.ts';
 import type { Values } from './setting.ts';
 import { readKeyFile } from '../encryption/key-file.ts';
 

@@ -3,19 +3,18 @@ import { CONSISTENCY_MODES } from '../../../lib/contract/model.ts';
 import { nodeIdFault } from '../../../lib/contract/names.ts';
 import { isTrustworthyUrl } from '../../auth/trustworthy-url.ts';
 import { parseLogUrls } from './log-urls.ts';
-import { choice, list, nonEmpty, oneOf, optional, optionalSwitch, switched, value, whole } from './setting.ts';
+import { type Parse, type Setting, choice, list, nonEmpty, oneOf, optional, optionalSwitch, switched, value, whole } from './setting.ts';
 import {
+  type HostPort,
+  NotationError,
   formatDuration,
   formatHostPort,
   formatSize,
-  NotationError,
   parseBaseUrl,
   parseDurationMs,
   parseHostPort,
   parseSizeBytes,
 } from './units.ts';
-import type { Parse, Setting } from './setting.ts';
-import type { HostPort } from './units.ts';
 import { parseHostOrNetwork, parseNetwork } from './network.ts';
 
 const MiB = 2 ** 20;

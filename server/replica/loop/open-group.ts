@@ -1,7 +1,6 @@
 /** Opens a node's state and log of a group, and judges whether they belong together. */
 import type { LogPosition } from '../../../lib/contract/model.ts';
-import type { GroupLog, GroupWrite, LogStore } from '../../log/types.ts';
-import { LogCorruptionError } from '../../log/types.ts';
+import { type GroupLog, type GroupWrite, LogCorruptionError, type LogStore } from '../../log/types.ts';
 import { emptyConfState } from '../../raft/confchange.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
 import type { Append } from './genesis.ts';

@@ -5,14 +5,20 @@
  *     base64url( JSON [ 1, hash of the question, token of the state, position ] )
  */
 import { createHash } from 'node:crypto';
-import { REGISTRY_GROUP, TokenError, formatElement, formatFullVersion, mergeTokens, parseToken } from '../../../lib/contract/token.ts';
-import type { Token } from '../../../lib/contract/token.ts';
+import {
+  REGISTRY_GROUP,
+  type Token,
+  TokenError,
+  formatElement,
+  formatFullVersion,
+  mergeTokens,
+  parseToken,
+} from '../../../lib/contract/token.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { historyOf } from '../../consistency/token-check.ts';
 import type { Engine } from '../../engine/types.ts';
 import type { Call } from '../call.ts';
-import { ServiceError } from '../errors.ts';
-import type { ReadFacts } from '../errors.ts';
+import { type ReadFacts, ServiceError } from '../errors.ts';
 import type { ShardMap } from '../routing/shard-map.ts';
 
 const FORMAT = 1;

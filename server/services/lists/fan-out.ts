@@ -11,8 +11,7 @@ import type { AnswerOf, Query, QueryName } from '../../state/types.ts';
 import { maxWaitOf } from '../routing/replica-reads.ts';
 import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
-import { ServiceError } from '../errors.ts';
-import type { ReadFacts } from '../errors.ts';
+import { type ReadFacts, ServiceError } from '../errors.ts';
 import { movedError, tokenOfRead } from '../routing/placement.ts';
 import type { NeededGroups } from './needed-groups.ts';
 

@@ -2,8 +2,7 @@
 import { mergeTokens, type Token } from '../../../lib/contract/token.ts';
 import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
-import { decodeCursor, encodeVectorCursor, reachingCursor } from './cursor.ts';
-import type { Question } from './cursor.ts';
+import { type Question, decodeCursor, encodeVectorCursor, reachingCursor } from './cursor.ts';
 import { ServiceError } from '../errors.ts';
 
 /** Position at which a list continues in one group. */

@@ -4,8 +4,7 @@
  */
 import type { TokenElement } from '../../../lib/contract/token.ts';
 import type { Refusal } from '../../consistency/token-check.ts';
-import { afterEvent, isCommitted } from '../../consistency/waiter.ts';
-import type { Waiter } from '../../consistency/waiter.ts';
+import { type Waiter, afterEvent, isCommitted } from '../../consistency/waiter.ts';
 import type { Engine } from '../../engine/types.ts';
 
 const QUESTION_INTERVAL_MS = 20;

@@ -1,7 +1,6 @@
 /** Errors of reads that cannot be served: a problem, or the leader to which the caller asked to be sent. */
 import type { LogPosition } from '../../../lib/contract/model.ts';
-import { formatElement, formatVersion } from '../../../lib/contract/token.ts';
-import type { TokenElement } from '../../../lib/contract/token.ts';
+import { type TokenElement, formatElement, formatVersion } from '../../../lib/contract/token.ts';
 import type { Refusal } from '../../consistency/token-check.ts';
 import type { Engine, GroupView } from '../../engine/types.ts';
 import type { Call } from '../call.ts';

@@ -13,8 +13,7 @@ import type { Call } from '../call.ts';
 import type { GroupFacts } from '../errors.ts';
 import type { Routing } from '../routing/routing.ts';
 import type { NeededGroups } from '../lists/needed-groups.ts';
-import { MovedChanges } from './moved-changes.ts';
-import type { StartPosition } from './moved-changes.ts';
+import { MovedChanges, type StartPosition } from './moved-changes.ts';
 import { LOG_START, StreamPosition } from './stream-position.ts';
 
 /** An index beyond every log. */

@@ -2,8 +2,7 @@
 import { isWithin, ROOT_NAMESPACE } from '../../../lib/contract/hierarchy.ts';
 import { candidatesOf, pathOf, rangeWithin } from '../../../lib/contract/paths.ts';
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
-import { formatToken, mergeTokens, parseToken, TokenError } from '../../../lib/contract/token.ts';
-import type { Token } from '../../../lib/contract/token.ts';
+import { type Token, TokenError, formatToken, mergeTokens, parseToken } from '../../../lib/contract/token.ts';
 import type { ReportReaderRequest } from '../../../lib/contract/schemas/readers.ts';
 import type { Sources } from '../settings.ts';
 import { topicsOfFilter, topicsOfNamespace } from './audiences.ts';

@@ -2,8 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { EntryType } from '../../../lib/contract/model.ts';
-import { ENTRY_TYPES } from '../../../lib/contract/model.ts';
+import { ENTRY_TYPES, type EntryType } from '../../../lib/contract/model.ts';
 import type { ConfState, Entry } from '../../raft/types.ts';
 import { encodeCommand } from '../codec.ts';
 import type { Genesis } from '../genesis.ts';

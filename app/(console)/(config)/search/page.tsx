@@ -1,8 +1,7 @@
 import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import type { SearchWhere } from '@/components/entries/search/queries.ts';
-import { searchQuery } from '@/components/entries/search/queries.ts';
+import { type SearchWhere, searchQuery } from '@/components/entries/search/queries.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';

@@ -3,13 +3,11 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { createClient } from '../../../../lib/client/create-client.ts';
+import { type ConfmanClient, createClient } from '../../../../lib/client/create-client.ts';
 import { BreakableConnection } from '../../../../lib/client/testing/breakable-connection.ts';
 import { shardsFixture } from '../../../features/shards/testing/shards-fixture.ts';
 import { runBuiltCli } from '../../testing/built-cli.ts';
-import { captureIo, TestWorkspace } from '../../testing/test-io.ts';
-import type { ConfmanClient } from '../../../../lib/client/create-client.ts';
-import type { Ended } from '../../testing/test-io.ts';
+import { type Ended, TestWorkspace, captureIo } from '../../testing/test-io.ts';
 
 const nodes = shardsFixture();
 const running: Promise<Ended>[] = [];

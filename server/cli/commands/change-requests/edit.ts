@@ -11,9 +11,8 @@ import { CommandError, EXIT, UsageError, exitCodeOf, explain } from '../../exit.
 import { confirm, print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { printable } from '../../text-table.ts';
-import { readNamespace } from '../../plan/plan.ts';
+import { type Change, readNamespace } from '../../plan/plan.ts';
 import { planText, readSecrecy } from '../../plan/show-plan.ts';
-import type { Change } from '../../plan/plan.ts';
 import { iterationOf, readRequest, requestArguments } from './requests.ts';
 import { nameOf } from './supersede.ts';
 

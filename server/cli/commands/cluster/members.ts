@@ -5,13 +5,12 @@ import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { nodeIdFault } from '../../../../lib/contract/names.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
-import { confirm, print } from '../../print.ts';
+import { type Table, confirm, print } from '../../print.ts';
 import { age, readStatusWithOptions, readStatus } from './status.ts';
 import { withClient } from '../../with-client.ts';
 import type { ClusterStatus, NodeRow } from '../../../../lib/contract/cluster.ts';
 import type { AddMemberRequest, MemberRole } from '../../../../lib/contract/schemas/cluster.ts';
 import type { Connection } from '../../connect.ts';
-import type { Table } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 
 export async function listMembers(run: Run): Promise<undefined> {

@@ -1,14 +1,13 @@
 import { nodeFailures } from '../../../../lib/contract/cluster-health.ts';
 import { flagOption } from '../../arguments.ts';
 import { EXIT } from '../../exit.ts';
-import { print } from '../../print.ts';
+import { type Table, print } from '../../print.ts';
 import { bytes, textTable } from '../../text-table.ts';
 import { withClient } from '../../with-client.ts';
 import { linesText } from '../rollouts/coverage.ts';
 import { restartLines, restartsOf } from '../rollouts/restarts.ts';
 import type { ClusterStatus, GroupStatus, LogStore } from '../../../../lib/contract/cluster.ts';
 import type { Connection } from '../../connect.ts';
-import type { Table } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 
 /** Reads the status without a minimum version, because people need it most when a replica is behind. */

@@ -1,9 +1,8 @@
-import { compareEntries } from '../../../../lib/changes/compare.ts';
+import { type Compared, type ComparedEntry, compareEntries } from '../../../../lib/changes/compare.ts';
 import { resolvedEntries } from '../../../../lib/changes/resolved-entries.ts';
 import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { readLayers, resolvedEntry } from '../../inherited.ts';
 import { dryRunPreview } from '../../plan/dry-run.ts';
-import type { Compared, ComparedEntry } from '../../../../lib/changes/compare.ts';
 import { policyInForce } from '../../../../lib/contract/policy.ts';
 import { BATCH_OPERATIONS_MAX } from '../../../../lib/contract/schemas/common.ts';
 import { operationOf } from '../../../../lib/changes/operation.ts';
@@ -18,8 +17,7 @@ import {
 import { confirmOption, flagOption, keyArgument, namespaceArgument, refuseOptions, textOption, warnOfOptions } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
-import { confirm, print } from '../../print.ts';
-import type { Table } from '../../print.ts';
+import { type Table, confirm, print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { preview, printable } from '../../text-table.ts';
 import { withClient } from '../../with-client.ts';

@@ -1,23 +1,29 @@
 /** Sends a plan to the cluster: as dry runs to validate it, and as writes. */
-import { failedOperationOf, isRefusal, sendAccepted, sendBatch, validateOperations } from '../../../../lib/changes/validate-batches.ts';
+import {
+  type BatchOptions,
+  type Refusals,
+  failedOperationOf,
+  isRefusal,
+  sendAccepted,
+  sendBatch,
+  validateOperations,
+} from '../../../../lib/changes/validate-batches.ts';
 import { inBatches } from '../../../../lib/changes/batches.ts';
 import { inWaves } from '../../../../lib/changes/write-order.ts';
 import { confirmOption, flagOption, textOption } from '../../arguments.ts';
 import { explain } from '../../exit.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
-import { keepsValue, NAMESPACES_AT_ONCE } from '../../plan/plan.ts';
+import { type Change, NAMESPACES_AT_ONCE, type Plan, keepsValue } from '../../plan/plan.ts';
 import { Progress } from '../../progress.ts';
 import { isProposing } from '../change-requests/propose.ts';
 import { refusalsOf } from './plan-errors.ts';
 import { NEEDS } from './validate-locally.ts';
 import { lineFinderIn } from './value-line.ts';
 import type { ConfmanError } from '../../../../lib/client/errors.ts';
-import type { BatchOptions, Refusals } from '../../../../lib/changes/validate-batches.ts';
 import type { BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
-import type { Change, Plan } from '../../plan/plan.ts';
 
 export interface ApplyMode {
   /** Whether a refusal stops all further writes to its namespace; otherwise only the refused operation is left out. */

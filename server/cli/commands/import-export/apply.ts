@@ -11,14 +11,13 @@ import { checkPlan } from './check-plan.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { openSource } from './open-source.ts';
 import type { SourceReader } from '../../plan/source.ts';
-import { makePlan, valueOptions } from '../../plan/plan.ts';
+import { type CoveringPlan, type Plan, makePlan, valueOptions } from '../../plan/plan.ts';
 import { type SavedPlan, outdatedBy, changedSincePlan, readSavedPlan, resolvesOtherwise, resumePlan, savePlan } from './saved-plan.ts';
 import { countsOf, errorLines, failureCode, planData, planText, readSecrecy } from '../../plan/show-plan.ts';
 import { warnOfPruneOptions } from '../../plan/prune.ts';
 import { withClient } from '../../with-client.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
-import type { CoveringPlan, Plan } from '../../plan/plan.ts';
 import { batchesOf, isProposing, proposeAll, requireEnforcedOrder } from '../change-requests/propose.ts';
 import { type OpenRequest, type Superseding, listOpen, nameOf, noteOf, readOpen, supersede } from '../change-requests/supersede.ts';
 

@@ -1,16 +1,14 @@
 /** Finds what the policies expect of files, and the server cannot tell from single changes. */
-import { schemasOfKey } from '../../../../lib/contract/policy.ts';
+import { type PolicyOf, schemasOfKey } from '../../../../lib/contract/policy.ts';
 import { missingKeys } from '../../../../lib/contract/required.ts';
 import { ambiguousScalar } from '../../../../lib/values/ambiguous-yaml.ts';
 import { checkFlattened } from './flattened.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { importShape } from './shape-options.ts';
-import { originOf } from '../../plan/source.ts';
-import type { PolicyOf } from '../../../../lib/contract/policy.ts';
+import { type Note, originOf } from '../../plan/source.ts';
 import type { LayerEntry, Outcome } from '../../../../lib/contract/resolution.ts';
 import type { Run } from '../../declaration.ts';
 import type { Change, Plan } from '../../plan/plan.ts';
-import type { Note } from '../../plan/source.ts';
 
 function ambiguityOf(change: Change, policyOf: PolicyOf): readonly Note[] {
   const { namespace, operation, wholeFile } = change;

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { parseDocument, writeDocument, writePlainDocument } from '../../../../lib/values/documents.ts';
+import { type ImportFormat, parseDocument, writeDocument, writePlainDocument } from '../../../../lib/values/documents.ts';
 import { withKeptKeys } from '../../../../lib/values/kept-keys.ts';
 import { dialectOfName } from '../../../../lib/values/shape.ts';
 import { flagOption, namespaceOption, refuseOptions } from '../../arguments.ts';
@@ -14,7 +14,6 @@ import { shapeOption } from './shape-options.ts';
 import { writeWholeFile } from './write-file.ts';
 import { withClient } from '../../with-client.ts';
 import type { Entry } from '../../../../lib/contract/model.ts';
-import type { ImportFormat } from '../../../../lib/values/documents.ts';
 import { planImport } from '../../../../lib/changes/plan-import.ts';
 import type { Run } from '../../declaration.ts';
 import { skippedLines, skipRestricted } from '../../restricted.ts';

@@ -1,12 +1,18 @@
 /** With `--flatten`, a schema for `db` no longer matches the keys `db/…`. This validates the document that they make up. */
-import { isRestrictedKey, policyInForce, schemasOfKey } from '../../../../lib/contract/policy.ts';
+import {
+  type InForce,
+  type PolicyOf,
+  type SchemaRule,
+  isRestrictedKey,
+  policyInForce,
+  schemasOfKey,
+} from '../../../../lib/contract/policy.ts';
 import { instancesOf } from '../../../../lib/values/schema/instances.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { mismatchText } from './plan-errors.ts';
 import { originOf } from '../../plan/source.ts';
 import { validateValue } from './validate-locally.ts';
 import type { EntryType } from '../../../../lib/contract/model.ts';
-import type { InForce, PolicyOf, SchemaRule } from '../../../../lib/contract/policy.ts';
 import type { Change, Plan, PlannedNamespace } from '../../plan/plan.ts';
 
 export interface Flattened {

@@ -7,14 +7,13 @@ import { printable } from '../../text-table.ts';
 import { applyPlan, operationsOf } from './apply-plan.ts';
 import { checkPlan } from './check-plan.ts';
 import { openSource } from './open-source.ts';
-import { actionOf, keepsValue, makePlan, valueOptions } from '../../plan/plan.ts';
+import { type Change, type Plan, actionOf, keepsValue, makePlan, valueOptions } from '../../plan/plan.ts';
 import { countsOf, errorLines, failureCode, typeText } from '../../plan/show-plan.ts';
 import { resolvedBlocks, resolvedData } from '../../plan/show-preview.ts';
 import { warnOfPruneOptions } from '../../plan/prune.ts';
 import { withClient } from '../../with-client.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
-import type { Change, Plan } from '../../plan/plan.ts';
 import type { Origin } from '../../plan/source.ts';
 import { isProposing, proposeAll, requireEnforcedOrder } from '../change-requests/propose.ts';
 

@@ -1,9 +1,8 @@
 /** Turns refusals of changes into the errors of a plan: one line each, at its place in the files. */
 import { exitCodeOf, explain } from '../../exit.ts';
-import { originOf } from '../../plan/source.ts';
+import { type Refused, originOf } from '../../plan/source.ts';
 import type { ConfmanError } from '../../../../lib/client/errors.ts';
 import type { Change } from '../../plan/plan.ts';
-import type { Refused } from '../../plan/source.ts';
 import type { LineOf, ValuePlace } from './value-line.ts';
 
 export const STALE = 'somebody has changed this entry since the plan was made: plan or import again';

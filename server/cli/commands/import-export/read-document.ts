@@ -3,12 +3,10 @@ import { readFileSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join, normalize, posix, resolve, sep } from 'node:path';
 import { decodeText } from '../../../../lib/values/decode-text.ts';
 import { readKeptKeys } from '../../../../lib/values/kept-keys.ts';
-import { SourceError } from '../../../../lib/values/importers/types.ts';
-import { convertSource } from '../../../../lib/values/importers/convert.ts';
+import { SourceError, type SourceFile } from '../../../../lib/values/importers/types.ts';
+import { type PlaceOptions, type Source as System, convertSource } from '../../../../lib/values/importers/convert.ts';
 import { UsageError } from '../../exit.ts';
 import { walkFolder } from './walk.ts';
-import type { SourceFile } from '../../../../lib/values/importers/types.ts';
-import type { PlaceOptions, Source as System } from '../../../../lib/values/importers/convert.ts';
 import type { Io } from '../../io.ts';
 import type { Source } from '../../plan/source.ts';
 

@@ -7,11 +7,10 @@ import { VALUE_BYTES_HARD_MAX } from '../../../../lib/contract/schemas/common.ts
 import { decodeText } from '../../../../lib/values/decode-text.ts';
 import { formatOfName, IMPORT_FORMATS } from '../../../../lib/values/documents.ts';
 import { entryOfPath, MANIFEST_NAME, parseManifest } from '../../../../lib/values/manifest.ts';
-import { dialectOfName } from '../../../../lib/values/shape.ts';
+import { type Shape, dialectOfName } from '../../../../lib/values/shape.ts';
 import { fileNameOf } from './file-name.ts';
 import { parseSource } from './read-document.ts';
 import { walkFolder } from './walk.ts';
-import type { Shape } from '../../../../lib/values/shape.ts';
 import type { Origin, Source, SourceEntry } from '../../plan/source.ts';
 
 export interface ScanOptions {

@@ -1,10 +1,9 @@
 /** Reads the options that relate the structure of a document to keys. */
-import { INI_DIALECTS, LIST_STYLES } from '../../../../lib/values/shape.ts';
+import { INI_DIALECTS, LIST_STYLES, type Shape } from '../../../../lib/values/shape.ts';
 import { SPRING_SHAPE } from '../../../../lib/values/spring.ts';
 import { flagOption, listOption, refuseOptions, textOption } from '../../arguments.ts';
 import { UsageError } from '../../exit.ts';
 import type { ImportFormat } from '../../../../lib/values/documents.ts';
-import type { Shape } from '../../../../lib/values/shape.ts';
 import type { Run } from '../../declaration.ts';
 
 /**

@@ -4,9 +4,8 @@ import { dirname, join, relative } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { problem } from '../../../../lib/client/testing/scripted-server.ts';
 import { apiKey, TestNode } from '../../testing/test-node.ts';
-import { TestWorkspace } from '../../testing/test-io.ts';
+import { type Ended, type TestProcess, TestWorkspace } from '../../testing/test-io.ts';
 import { TreeWriter } from './write-tree.ts';
-import type { Ended, TestProcess } from '../../testing/test-io.ts';
 import type { BatchRequest } from '../../../../lib/contract/schemas/entries.ts';
 
 let api: TestNode;

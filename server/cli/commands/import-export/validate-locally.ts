@@ -1,6 +1,9 @@
 /** Validates a plan against the policies without the server's dry runs, which need write permission. It needs no stored value. */
 import {
   DELETIONS_MAX,
+  type InForce,
+  type PolicyOf,
+  type SchemaRule,
   isProtectedKey,
   isRestrictedKey,
   policyInForce,
@@ -14,18 +17,14 @@ import { matchValues } from '../../../libraries/schema-match/match-job.ts';
 import { textOf, toSchemaErrors } from '../../../libraries/schema-match/schema-errors.ts';
 import { confirmOption } from '../../arguments.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
-import { mismatchRefusals } from './plan-errors.ts';
-import { originOf } from '../../plan/source.ts';
-import { lineFinderIn } from './value-line.ts';
+import { type Mismatch, mismatchRefusals } from './plan-errors.ts';
+import { type Note, type Refused, originOf } from '../../plan/source.ts';
+import { type LineOf, lineFinderIn } from './value-line.ts';
 import type { EntryType } from '../../../../lib/contract/model.ts';
-import type { InForce, PolicyOf, SchemaRule } from '../../../../lib/contract/policy.ts';
 import type { LayerEntry, Outcome } from '../../../../lib/contract/resolution.ts';
 import type { Linked } from '../../plan/linked.ts';
 import type { Run } from '../../declaration.ts';
 import type { Change, Plan } from '../../plan/plan.ts';
-import type { Mismatch } from './plan-errors.ts';
-import type { Note, Refused } from '../../plan/source.ts';
-import type { LineOf } from './value-line.ts';
 
 export const NEEDS = {
   review: 'changes need review: apply them with --propose',

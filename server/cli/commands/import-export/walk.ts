@@ -1,10 +1,9 @@
 /** Lists the files of a folder, without those that `.confmanignore` excludes. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { type Dirent, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import ignore from 'ignore';
 import { decodeText } from '../../../../lib/values/decode-text.ts';
 import { isLeftOut } from '../../../../lib/values/file-type.ts';
-import type { Dirent } from 'node:fs';
 import type { Ignore } from 'ignore';
 import type { Note, Refused } from '../../plan/source.ts';
 

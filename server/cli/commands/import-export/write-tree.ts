@@ -5,11 +5,17 @@ import { makeDirectory } from '../../../../lib/client/node/make-directory.ts';
 import { readFileIfAny } from '../../../../lib/client/node/atomic-file.ts';
 import { keyFault, namespaceFault } from '../../../../lib/contract/names.ts';
 import { typeOfName } from '../../../../lib/values/file-type.ts';
-import { formatManifest, MANIFEST_NAME, parseManifest } from '../../../../lib/values/manifest.ts';
+import {
+  MANIFEST_NAME,
+  type Manifest,
+  type ManifestFile,
+  type SkippedEntry,
+  formatManifest,
+  parseManifest,
+} from '../../../../lib/values/manifest.ts';
 import { distinctName, fileNameOf, foldedPath } from './file-name.ts';
 import { writeWholeFile } from './write-file.ts';
 import type { Entry } from '../../../../lib/contract/schemas/entries.ts';
-import type { Manifest, ManifestFile, SkippedEntry } from '../../../../lib/values/manifest.ts';
 
 export interface RefusedEntry {
   readonly namespace: string;

@@ -1,17 +1,15 @@
 import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { checkCertificates } from '../../../libraries/config/certificate-files.ts';
-import { clientTable } from '../../../libraries/config/client-table.ts';
+import { type OutputFormat, clientTable } from '../../../libraries/config/client-table.ts';
 import { loadNodeSettingsWithOrigins } from '../../../libraries/config/load-node-settings.ts';
 import { secretBomAdvice } from '../../../libraries/config/secret-bom.ts';
 import { nodeTable } from '../../../libraries/config/node-table.ts';
 import { parseFlags } from '../../../libraries/config/flags.ts';
-import { describeOrigin } from '../../../libraries/config/sources.ts';
+import { type Resolved, describeOrigin } from '../../../libraries/config/sources.ts';
 import { resolveClientSettings } from '../../connect.ts';
 import { EXIT, UsageError } from '../../exit.ts';
 import { print } from '../../print.ts';
-import type { OutputFormat } from '../../../libraries/config/client-table.ts';
 import type { SettingTable } from '../../../libraries/config/setting.ts';
-import type { Resolved } from '../../../libraries/config/sources.ts';
 import type { Io } from '../../io.ts';
 
 /** Prints the settings with which a node would run, or a command with `--client`, and the origin of each value. */

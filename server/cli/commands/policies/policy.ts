@@ -1,7 +1,7 @@
 /** Commands for policies. They know no field by name: the server validates the policy. */
 import { matchLines } from '../../../../lib/contract/policy-text.ts';
 import { linkChangeText } from '../../../../lib/contract/reach-text.ts';
-import { Policy } from '../../../../lib/contract/schemas/policies.ts';
+import { Policy, type PolicyChange } from '../../../../lib/contract/schemas/policies.ts';
 import { yamlData } from '../../../../lib/values/yaml-entries.ts';
 import { yamlFault } from '../../../../lib/values/yaml.ts';
 import { confirmOption, flagOption, namespaceArgument, readValueFile, textOption } from '../../arguments.ts';
@@ -10,7 +10,6 @@ import { confirm, print } from '../../print.ts';
 import { preview, printable } from '../../text-table.ts';
 import { stringify } from '../../yaml.ts';
 import { withClient } from '../../with-client.ts';
-import type { PolicyChange } from '../../../../lib/contract/schemas/policies.ts';
 import { truncateList } from '../../../../lib/kernel/truncate.ts';
 import type { Run } from '../../declaration.ts';
 

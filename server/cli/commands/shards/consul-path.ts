@@ -1,7 +1,6 @@
 /** Prints the entries that a path of Consul's protocol names, and where a new one would be stored. */
 import { isConfmanError } from '../../../../lib/client/errors.ts';
-import { candidatesOf, homeOf, pathFault, readablePath } from '../../../../lib/contract/paths.ts';
-import type { EntryName } from '../../../../lib/contract/paths.ts';
+import { type EntryName, candidatesOf, homeOf, pathFault, readablePath } from '../../../../lib/contract/paths.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';

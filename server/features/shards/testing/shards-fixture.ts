@@ -3,8 +3,7 @@ import { afterEach, beforeEach, expect } from 'vitest';
 import { ShardJob } from './manual-mover.ts';
 import type { Received } from '../../../http/testing/sse.ts';
 import { SuiteApi, type SuiteAnswer } from '../../../http/testing/suite-api.ts';
-import { startTestApis } from '../../testing/test-api.ts';
-import type { TestApiOptions, TestApis } from '../../testing/test-api.ts';
+import { type TestApiOptions, type TestApis, startTestApis } from '../../testing/test-api.ts';
 
 export class ShardsFixture {
   readonly apis: TestApis;

@@ -5,8 +5,7 @@ import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
 import { entryQuery } from '@/components/entries/queries/entries.ts';
-import type { EntryAddress } from '@/components/entries/entry-address.ts';
-import { entryOfAddress } from '@/components/entries/entry-address.ts';
+import { type EntryAddress, entryOfAddress } from '@/components/entries/entry-address.ts';
 import { EntryPage } from '@/components/entries/editor/entry-page.tsx';
 
 export async function generateMetadata(address: EntryAddress): Promise<Metadata> {

@@ -7,8 +7,7 @@ import { serverReader } from '@/app/_server/reader.ts';
 import { auditQuery } from '@/components/audit/queries.ts';
 import { namespaceOfSegments } from '@/components/shell/paths.ts';
 import { changesQuery, historyQuery } from '@/components/entries/queries/history.ts';
-import type { EntryAddress } from '@/components/entries/entry-address.ts';
-import { entryOfAddress } from '@/components/entries/entry-address.ts';
+import { type EntryAddress, entryOfAddress } from '@/components/entries/entry-address.ts';
 import { HistoryPage } from '@/components/entries/history/entry-history-page.tsx';
 import { NamespaceHistoryPage } from '@/components/entries/history/namespace-history-page.tsx';
 

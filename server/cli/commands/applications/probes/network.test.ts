@@ -2,9 +2,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { expandUrl, httpProbe, httpReload, tcpProbe } from './network.ts';
+import { type Action, type Fault, expandUrl, httpProbe, httpReload, tcpProbe } from './network.ts';
 import type { AddressInfo } from 'node:net';
-import type { Action, Fault } from './network.ts';
 
 /** Responds with the status in the path; a reload must be a POST. `?to=` redirects. */
 const server = createServer(({ url = '', method }, response) => {

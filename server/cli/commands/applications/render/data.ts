@@ -1,12 +1,10 @@
 /** Converts values for templates. JSON and YAML become data, and numbers keep their original digits. */
-import { Drop } from 'liquidjs';
-import { parseAllDocuments, visit } from 'yaml';
+import { type Comparable, Drop } from 'liquidjs';
+import { type Scalar, parseAllDocuments, visit } from 'yaml';
 import { JSON_NUMBER } from '../../../../../lib/values/plain-fault.ts';
 import { yamlString } from '../../../../../lib/values/yaml-text.ts';
 import { stringify } from '../../../yaml.ts';
 import type { Setting } from '../subscription/settings.ts';
-import type { Comparable } from 'liquidjs';
-import type { Scalar } from 'yaml';
 
 /** Most characters of a YAML value with its aliases written out, which could make it many times as long. */
 const writtenCharsMax = 20_000_000;

@@ -2,11 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { NOTHING } from '../supervision/desired.ts';
-import { Driver } from '../supervision/driver.ts';
+import { type Desired, NOTHING } from '../supervision/desired.ts';
+import { Driver, type DriverOptions } from '../supervision/driver.ts';
 import { RELOAD_URL, Reloader } from './reloader.ts';
-import type { Desired } from '../supervision/desired.ts';
-import type { DriverOptions } from '../supervision/driver.ts';
 
 let folder = '';
 beforeEach(() => {

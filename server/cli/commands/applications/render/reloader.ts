@@ -1,11 +1,10 @@
 /** Writes the files of `render`, and runs the commands that follow a change. One attempt runs at a time, so no file changes under a command. */
 import { explain } from '../../../exit.ts';
-import { changedFiles, STDOUT, writeOutputFiles } from './target.ts';
+import { STDOUT, type Target, changedFiles, writeOutputFiles } from './target.ts';
 import type { OutputFileOptions } from '../../../output-file.ts';
 import type { Fault } from '../probes/network.ts';
 import type { SavedState } from '../subscription/saved-state.ts';
 import type { Desired } from '../supervision/desired.ts';
-import type { Target } from './target.ts';
 
 /** Stands for `--reload-url` among the commands. No command contains a NUL. */
 export const RELOAD_URL = '\0reload-url';

@@ -1,6 +1,5 @@
 /** Closes the gaps through which Liquid turns a missing key into a wrong value in place of an error. */
-import { AssignTag, CaseTag, Context, Value } from 'liquidjs';
-import type { Liquid } from 'liquidjs';
+import { AssignTag, CaseTag, Context, type Liquid, Value } from 'liquidjs';
 
 /** A context in which `.size` of an object is a member like any other. Liquid would count the members if there is none. */
 export class StrictContext extends Context {

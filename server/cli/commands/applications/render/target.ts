@@ -3,10 +3,9 @@ import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
 import { must } from '../../../../../lib/kernel/assert.ts';
 import { UsageError } from '../../../exit.ts';
-import { currentText, writeOutputFile } from '../../../output-file.ts';
+import { type OutputFileOptions, currentText, writeOutputFile } from '../../../output-file.ts';
 import type { Settings } from '../subscription/settings.ts';
 import type * as Templates from './templates.ts';
-import type { OutputFileOptions } from '../../../output-file.ts';
 
 /** The `file` of a target that goes to standard output. */
 export const STDOUT = '-';

@@ -4,14 +4,12 @@
  */
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
-import { Liquid, LiquidError } from 'liquidjs';
+import { type FS, Liquid, LiquidError, type Template } from 'liquidjs';
 import { readTextFile } from '../../../../libraries/config/text-file.ts';
-import { merged } from '../subscription/settings.ts';
+import { type Settings, merged } from '../subscription/settings.ts';
 import { dataOf, toJson, toYaml, WrittenNumber } from './data.ts';
 import { shellWord } from './shell-word.ts';
 import { isPlainObject, registerStrictTags, StrictContext } from './strict-liquid.ts';
-import type { Settings } from '../subscription/settings.ts';
-import type { FS, Template } from 'liquidjs';
 
 /** Most characters of a template, together with everything that it includes. */
 const templateCharsMax = 10_000_000;

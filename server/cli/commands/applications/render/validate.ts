@@ -6,11 +6,10 @@ import { dirname, extname, join, resolve } from 'node:path';
 import { flagOption, listOption } from '../../../arguments.ts';
 import { UsageError } from '../../../exit.ts';
 import { blaming, UnusableError } from '../supervision/desired.ts';
-import { STDOUT } from './target.ts';
+import { type RenderedFile, STDOUT, type Target } from './target.ts';
 import { shellWord } from './shell-word.ts';
 import type { Run } from '../../../declaration.ts';
 import type { RunCommand } from './run-command.ts';
-import type { RenderedFile, Target } from './target.ts';
 
 /** @throws UnusableError for the first file that is invalid */
 export type Validate = (files: readonly RenderedFile[]) => Promise<void>;

@@ -1,9 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { LOADING_NAMES, variableOf, variablesOf } from './environment.ts';
+import { type EnvironmentOptions, LOADING_NAMES, variableOf, variablesOf } from './environment.ts';
 import type { Settings } from '../subscription/settings.ts';
-import type { EnvironmentOptions } from './environment.ts';
 
 const plain: EnvironmentOptions = { prefix: '', only: [], map: new Map(), keep: false };
 const settings = (...namespaces: readonly Readonly<Record<string, string>>[]): Settings =>

@@ -2,15 +2,12 @@
 import { flagOption, listOption, textOption } from '../../../arguments.ts';
 import { UsageError } from '../../../exit.ts';
 import { childEnvironment, commandRunner } from '../render/run-command.ts';
-import { changedFiles, renderTargets } from '../render/target.ts';
+import { type Target, changedFiles, renderTargets } from '../render/target.ts';
 import { validatorOf } from '../render/validate.ts';
-import { blaming, filesText, variablesOfDesired } from '../supervision/desired.ts';
-import { variablesOf } from './environment.ts';
+import { type Desired, type Plan, blaming, filesText, variablesOfDesired } from '../supervision/desired.ts';
+import { type EnvironmentOptions, variablesOf } from './environment.ts';
 import { checkSize } from './program.ts';
 import type { Run } from '../../../declaration.ts';
-import type { Target } from '../render/target.ts';
-import type { Desired, Plan } from '../supervision/desired.ts';
-import type { EnvironmentOptions } from './environment.ts';
 
 export interface PlanOptions {
   readonly command: readonly string[];

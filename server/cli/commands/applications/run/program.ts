@@ -1,8 +1,7 @@
 /** The program that `run` starts. */
-import { spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { constants } from 'node:os';
 import { ProcessTree } from './process-tree.ts';
-import type { ChildProcess } from 'node:child_process';
 
 const pollMs = 20;
 /** Size of arguments and environment that every supported system accepts. */

@@ -2,25 +2,20 @@ import { constants } from 'node:os';
 import { flagOption, listOption, textOption } from '../../../arguments.ts';
 import { CommandError, explain, NOT_STARTED, UsageError } from '../../../exit.ts';
 import { modeOption } from '../../../output-file.ts';
-import { listenAddress, serveLiveness } from '../probes/liveness.ts';
+import { type LivenessEndpoint, listenAddress, serveLiveness } from '../probes/liveness.ts';
 import { childEnvironment, commandTimeoutMs } from '../render/run-command.ts';
-import { changedFiles, parseTargets, STDOUT, writeOutputFiles } from '../render/target.ts';
-import { openSettings } from '../subscription/open-settings.ts';
+import { STDOUT, type Target, changedFiles, parseTargets, writeOutputFiles } from '../render/target.ts';
+import { type OpenSettings, openSettings } from '../subscription/open-settings.ts';
 import { serviceOfProgram } from '../subscription/service-name.ts';
 import { Driver } from '../supervision/driver.ts';
-import { Follower } from '../supervision/follower.ts';
-import { parsed, supervisionOf, UNVERIFIED_RELOAD } from '../supervision/options.ts';
+import { Follower, type FollowerOptions } from '../supervision/follower.ts';
+import { type Supervision, UNVERIFIED_RELOAD, parsed, supervisionOf } from '../supervision/options.ts';
 import { firstDesired, lastKnownGood } from '../supervision/start.ts';
 import { planOf } from './plan.ts';
 import { handleSignals, interruptibleBy, signalNamed, stopSignalOf } from './signals.ts';
 import { programWorkload } from './workload.ts';
 import type { Run } from '../../../declaration.ts';
-import type { LivenessEndpoint } from '../probes/liveness.ts';
-import type { Target } from '../render/target.ts';
-import type { OpenSettings } from '../subscription/open-settings.ts';
 import type { Desired } from '../supervision/desired.ts';
-import type { FollowerOptions } from '../supervision/follower.ts';
-import type { Supervision } from '../supervision/options.ts';
 
 /** Runs a program with entries as its environment, and restarts it when they change. The exit code is that of the program. */
 export async function runProgram(given: Run, command: readonly string[]): Promise<number> {

@@ -1,14 +1,12 @@
 /** The program of `run`, as its supervisor's driver uses it. */
 import { explain } from '../../../exit.ts';
 import { changedFiles, checksumVariable, writeOutputFiles } from '../render/target.ts';
-import { variablesOfDesired } from '../supervision/desired.ts';
+import { type Desired, variablesOfDesired } from '../supervision/desired.ts';
 import { changedKeys, readBy } from './plan.ts';
-import { Program } from './program.ts';
+import { Program, type ProgramOptions } from './program.ts';
 import type { OutputFileOptions } from '../../../output-file.ts';
 import type { Action, Fault, Variables } from '../probes/network.ts';
-import type { Desired } from '../supervision/desired.ts';
 import type { Workload } from '../supervision/driver.ts';
-import type { ProgramOptions } from './program.ts';
 
 export interface WorkloadOptions {
   readonly program: Omit<ProgramOptions, 'onEnd'>;

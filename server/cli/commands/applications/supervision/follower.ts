@@ -3,9 +3,8 @@ import { hidesChange } from '../../../../../lib/client/switch.ts';
 import { backoffMs } from '../../../../../lib/kernel/backoff.ts';
 import { explain } from '../../../exit.ts';
 import { hasCandidate, published, unusedCandidate } from '../subscription/candidates.ts';
-import { failureOf } from './desired.ts';
+import { type Desired, type Plan, failureOf } from './desired.ts';
 import type { OpenSettings } from '../subscription/open-settings.ts';
-import type { Desired, Plan } from './desired.ts';
 
 export interface FollowerOptions {
   readonly source: OpenSettings;

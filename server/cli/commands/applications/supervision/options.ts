@@ -2,11 +2,10 @@
 import { HEALTH_CHECK_MS } from './checks.ts';
 import { flagOption, textOption } from '../../../arguments.ts';
 import { explain, UsageError } from '../../../exit.ts';
-import { httpProbe, httpReload, tcpProbe } from '../probes/network.ts';
+import { type Action, httpProbe, httpReload, tcpProbe } from '../probes/network.ts';
 import { commandProbe } from '../render/run-command.ts';
 import { durationOption } from '../subscription/open-settings.ts';
 import type { Run } from '../../../declaration.ts';
-import type { Action } from '../probes/network.ts';
 import type { SupervisorOptions } from '../../../../../lib/client/instance/types.ts';
 
 export interface Supervision extends SupervisorOptions {

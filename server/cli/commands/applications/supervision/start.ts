@@ -1,8 +1,7 @@
 /** Finds the values with which a program starts. */
 import { explain } from '../../../exit.ts';
-import { failureOf } from './desired.ts';
+import { type Desired, type Plan, failureOf } from './desired.ts';
 import type { OpenSettings } from '../subscription/open-settings.ts';
-import type { Desired, Plan } from './desired.ts';
 
 /** Returns the last known good values; null if there are none, or they no longer fit the templates and options. */
 export async function lastKnownGood(source: OpenSettings, plan: Plan, validates: boolean): Promise<Desired | null> {

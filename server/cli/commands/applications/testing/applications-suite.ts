@@ -1,5 +1,5 @@
 /** Tests `run` and `render` as users start them: the built program, a cluster, and programs that know nothing of Confman. */
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,7 +7,6 @@ import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vite
 import { BreakableConnection } from '../../../../../lib/client/testing/breakable-connection.ts';
 import { entryPath } from '../../../../../lib/contract/api-paths.ts';
 import { builtPrograms } from '../../../testing/built-cli.ts';
-import type { ChildProcess } from 'node:child_process';
 
 export interface ApplicationsTarget {
   readonly endpoints: () => readonly string[];

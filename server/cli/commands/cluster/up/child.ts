@@ -1,9 +1,8 @@
 /** Runs one node as a separate process. */
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, createWriteStream, existsSync, openSync, readFileSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { ChildProcess } from 'node:child_process';
 import { makeDirectory } from '../../../../../lib/client/node/make-directory.ts';
 import type { LocalNode } from './ports.ts';
 

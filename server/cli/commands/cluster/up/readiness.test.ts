@@ -1,11 +1,9 @@
 /** Checks how long a local cluster waits for its nodes. */
 import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { Server } from 'node:http';
+import { type Server, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
-import { untilReady } from './readiness.ts';
-import type { Starting } from './readiness.ts';
+import { type Starting, untilReady } from './readiness.ts';
 
 const servers: Server[] = [];
 afterEach(() => {

@@ -1,10 +1,8 @@
 /** Waits until nodes are ready. */
-import { httpFetch } from '../../../../../lib/client/node/http-fetch.ts';
+import { type NodeFetch, httpFetch } from '../../../../../lib/client/node/http-fetch.ts';
 import { linkedSignal } from '../../../../../lib/kernel/on-abort.ts';
 import { CommandError, EXIT } from '../../../exit.ts';
-import { describeExit } from './child.ts';
-import type { NodeFetch } from '../../../../../lib/client/node/http-fetch.ts';
-import type { Child } from './child.ts';
+import { type Child, describeExit } from './child.ts';
 
 const pollMs = 100;
 const askMsMax = 5000;

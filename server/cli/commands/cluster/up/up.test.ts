@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
@@ -6,11 +6,9 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { freeClusterPort } from '../../../../../e2e/cluster/ports.ts';
 import { builtPrograms } from '../../../testing/built-cli.ts';
 import { nodeProgram } from './testing/fake-node.ts';
-import { TestWorkspace } from '../../../testing/test-io.ts';
+import { type Ended, TestWorkspace } from '../../../testing/test-io.ts';
 import { Child } from './child.ts';
 import { resolveShape } from './cluster-file.ts';
-import type { ChildProcess } from 'node:child_process';
-import type { Ended } from '../../../testing/test-io.ts';
 
 let bed: TestWorkspace;
 let port = 0;
