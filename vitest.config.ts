@@ -70,7 +70,7 @@ export default defineConfig({
     unstubGlobals: true,
     projects: [
       project('architecture', ['testing/architecture/**/*.test.ts'], shared),
-      project('unit', ['{lib,server,app,components}/**/*.test.{ts,tsx}', 'scripts/**/*.test.ts'], {
+      project('unit', ['{lib,server,app,components,testing}/**/*.test.{ts,tsx}', 'scripts/**/*.test.ts'], {
         ...shared,
         exclude: ['testing/architecture/**', 'server/cli/**', '**/*.api.test.ts', '**/*.sim.test.ts'],
       }),
