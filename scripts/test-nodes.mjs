@@ -13,7 +13,7 @@ const PROJECTS = ['unit', 'cli', 'api'];
  * Folders whose tests run. `scripts/` is left out, because its code installs and builds only with the version that has installed this
  * checkout.
  */
-const FOLDERS = ['server/', 'lib/', 'components/', 'app/', 'bench/', 'e2e/'];
+const FOLDERS = ['server/', 'lib/', 'components/', 'app/', 'testing/', 'bench/', 'e2e/'];
 
 /** @param {import('./nodes.mjs').Line} line */
 async function passesOn(line) {

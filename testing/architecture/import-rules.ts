@@ -38,7 +38,7 @@ function* wrongWay({ graph }: Subject): Iterable<Violation> {
 function* outsidePackages({ graph, runtimePackages }: Subject): Iterable<Violation> {
   for (const edge of graph.edges) {
     if (edge.to !== null || edge.typeOnly || isTest(edge.from) || !/^(?:server|lib)\//.test(edge.from)) continue;
-    if (edge.from.startsWith('testing/architecture/') || edge.specifier.startsWith('node:') || edge.specifier === '(computed)') continue;
+    if (edge.specifier.startsWith('node:') || edge.specifier === '(computed)') continue;
     if (!runtimePackages.has(packageOf(edge.specifier)))
       yield violation(edge, `imports ${edge.specifier}, which is not a run-time dependency.`);
   }

@@ -190,7 +190,7 @@ describe('check:history', () => {
 
   test('ends as a process with the status of the verdict', async () => {
     const tsx = join(ROOT, 'node_modules', 'tsx', 'dist', 'cli.mjs');
-    const main = join(ROOT, 'server', 'history', 'main.ts');
+    const main = join(ROOT, 'testing', 'history', 'main.ts');
     const command = [tsx, main, '--model', 'register-cas', join(directory, 'good.log'), join(directory, 'bad.log')];
     await expect(promisify(execFile)(process.execPath, command)).rejects.toMatchObject({
       code: 1,

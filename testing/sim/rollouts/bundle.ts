@@ -10,7 +10,7 @@ const SYSTEM = join(import.meta.dirname, 'system');
 const PACKAGES = /^(?:fastify|node:(?:fs|fs\/promises|https?|net|tls|dns|dns\/promises|child_process|worker_threads|timers\/promises))$/;
 const FILES = new Set(['lib/client/node/http-fetch.ts', 'server/cli/commands/applications/run/program.ts']);
 /** The state machine loads SQLite from the real disk. */
-const REAL = /^server\/sqlite\//;
+const REAL = /^server\/libraries\/sqlite\//;
 
 const fromRoot = (path: string): string => relative(ROOT, path).split(sep).join('/');
 
