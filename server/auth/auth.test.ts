@@ -106,16 +106,16 @@ test.each([
 });
 
 test('writes down the use of a key once in ten minutes', () => {
-  let nowMs = 0;
-  const uses = new KeyUsage(() => nowMs);
+  let wallMs = 0;
+  const uses = new KeyUsage(() => wallMs);
   uses.record('a');
   uses.record('a');
   expect(uses.due()).toEqual([{ id: 'a', atMs: 0 }]);
-  nowMs = 60_000;
+  wallMs = 60_000;
   uses.record('a');
   uses.record('b');
   expect(uses.due()).toEqual([{ id: 'b', atMs: 60_000 }]);
-  nowMs = 600_000;
+  wallMs = 600_000;
   expect(uses.due()).toEqual([{ id: 'a', atMs: 60_000 }]);
   expect(uses.due()).toEqual([]);
 });

@@ -16,7 +16,7 @@ function withKeys(used: (id: string) => void = () => undefined): {
     byId: (id: string) => ({ row: [...table.values()].find((row) => row.id === id) ?? null, applied }),
     seeded: () => true,
   };
-  return { table, authenticator: new Authenticator({ keys, nowMs: () => 0, used } as unknown as AuthenticatorOptions) };
+  return { table, authenticator: new Authenticator({ keys, wallMs: () => 0, used } as unknown as AuthenticatorOptions) };
 }
 
 function keyOf(id: string, secret: string): ApiKeyRow {

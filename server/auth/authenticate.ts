@@ -57,7 +57,7 @@ export interface AuthenticatorOptions {
   readonly clusterId: () => string | null;
   /** Applied position of the group with keys, people and rules. */
   readonly applied: () => LogPosition;
-  readonly nowMs: () => number;
+  readonly wallMs: () => number;
   /** Called each time a key is used. */
   readonly used: (keyId: string) => void;
 }
@@ -140,7 +140,7 @@ export class Authenticator {
   /** Checks again what a principal may do, for answers that last, such as streams. Returns null if it may no longer ask. */
   refresh(principal: Principal): Principal | null {
     const { keyId, via, expiresAtMs, vouched, by } = principal;
-    if (expiresAtMs !== null && expiresAtMs <= this.#options.nowMs()) return null;
+    if (expiresAtMs !== null && expiresAtMs <= this.#options.wallMs()) return null;
     if (principal.isTrusted?.() === false) return null;
     // The node that has authenticated the caller knew more than this one does.
     if (principal.authenticatedIndex !== undefined && this.#options.applied().index < principal.authenticatedIndex) return principal;
@@ -216,7 +216,7 @@ export class Authenticator {
       return { kind: 'missing', detail: 'send an API key as "Authorization: Bearer confman_…" or "X-Api-Key: confman_…", or sign in' };
     }
     const claims = this.#options.sealer.open(name, value);
-    return claims === null || claims.expiresAtMs <= this.#options.nowMs() ? OVER : claims;
+    return claims === null || claims.expiresAtMs <= this.#options.wallMs() ? OVER : claims;
   }
 
   #bySessionClaims({ keyId, expiresAtMs, signedInIndex }: SessionClaims): Settled {
@@ -239,7 +239,7 @@ export class Authenticator {
   #inForce(row: ApiKeyRow): boolean {
     if (row.revokedAt !== null) return false;
     const expiresAtMs = expiryOf(row);
-    return expiresAtMs === null || expiresAtMs > this.#options.nowMs();
+    return expiresAtMs === null || expiresAtMs > this.#options.wallMs();
   }
 }
 

@@ -35,7 +35,7 @@ function fingerprint({ kid, n, e, x, y }: JWK): string {
 
 export class IssuerKeys {
   readonly #source: Source;
-  readonly #tickMs: () => number;
+  readonly #monotonicMs: () => number;
   #resolve = createLocalJWKSet({ keys: [] });
   /** Key ids by the fingerprint of each published key. */
   #published: ReadonlyMap<string, string | undefined> = new Map();
@@ -44,9 +44,9 @@ export class IssuerKeys {
   #fetching: Promise<void> | null = null;
   #failure: KeysUnavailable | null = null;
 
-  constructor(source: Source, tickMs: () => number) {
+  constructor(source: Source, monotonicMs: () => number) {
     this.#source = source;
-    this.#tickMs = tickMs;
+    this.#monotonicMs = monotonicMs;
   }
 
   /** Finds the key that a token names. @throws KeysUnavailable, or errors of jose */
@@ -73,16 +73,16 @@ export class IssuerKeys {
 
   /** Whether the keys are recent enough to be used. Starts a refresh when one is due. */
   #isUsable(): boolean {
-    const ageMs = this.#tickMs() - this.#fetchedAtMs;
+    const ageMs = this.#monotonicMs() - this.#fetchedAtMs;
     if (ageMs > FRESH_MS) void this.#refresh();
     return ageMs <= GOOD_MS;
   }
 
   async #refresh(): Promise<void> {
-    if (this.#tickMs() < this.#nextFetchMs) return;
+    if (this.#monotonicMs() < this.#nextFetchMs) return;
     this.#fetching ??= this.#load().finally(() => {
       this.#fetching = null;
-      this.#nextFetchMs = this.#tickMs() + (this.#failure === null ? AGAIN_MS : RETRY_MS);
+      this.#nextFetchMs = this.#monotonicMs() + (this.#failure === null ? AGAIN_MS : RETRY_MS);
     });
     await this.#fetching;
   }
@@ -92,7 +92,7 @@ export class IssuerKeys {
       const set = (await this.#fetchSet()) as JSONWebKeySet;
       this.#resolve = createLocalJWKSet(set);
       this.#published = new Map(set.keys.map((key) => [fingerprint(key), key.kid]));
-      this.#fetchedAtMs = this.#tickMs();
+      this.#fetchedAtMs = this.#monotonicMs();
       this.#failure = null;
     } catch (cause) {
       this.#failure = new KeysUnavailable('the signing keys of its issuer cannot be loaded', { cause });

@@ -10,27 +10,27 @@ export interface KeyUse {
 }
 
 export class KeyUsage {
-  readonly #nowMs: () => number;
+  readonly #wallMs: () => number;
   readonly #fresh = new Map<string, number>();
   readonly #written = new Map<string, number>();
 
-  constructor(nowMs: () => number) {
-    this.#nowMs = nowMs;
+  constructor(wallMs: () => number) {
+    this.#wallMs = wallMs;
   }
 
   record(id: string): void {
-    if (this.#fresh.size < USES_MAX || this.#fresh.has(id)) this.#fresh.set(id, this.#nowMs());
+    if (this.#fresh.size < USES_MAX || this.#fresh.has(id)) this.#fresh.set(id, this.#wallMs());
   }
 
   /** Uses that should be written now. Each is returned once. */
   due(): readonly KeyUse[] {
-    const nowMs = this.#nowMs();
+    const wallMs = this.#wallMs();
     const due: KeyUse[] = [];
     for (const [id, atMs] of this.#fresh) {
-      if (nowMs - (this.#written.get(id) ?? -Infinity) < WRITTEN_AGAIN_AFTER_MS) continue;
+      if (wallMs - (this.#written.get(id) ?? -Infinity) < WRITTEN_AGAIN_AFTER_MS) continue;
       due.push({ id, atMs });
       this.#fresh.delete(id);
-      this.#written.set(id, nowMs);
+      this.#written.set(id, wallMs);
     }
     return due;
   }

@@ -4,8 +4,8 @@ import type { Provider } from './provider.ts';
 
 export type SignInProvider = Pick<Provider, 'begin' | 'finish' | 'signOutUrl' | 'issuer'>;
 
-export function lazyProvider(settings: OidcSettings, tickMs: () => number): SignInProvider {
-  const loaded = import('./provider.ts').then((module) => new module.Provider(settings, tickMs));
+export function lazyProvider(settings: OidcSettings, monotonicMs: () => number): SignInProvider {
+  const loaded = import('./provider.ts').then((module) => new module.Provider(settings, monotonicMs));
   // A failure is reported to the people who try to sign in.
   loaded.catch(() => undefined);
   return {

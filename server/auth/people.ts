@@ -20,13 +20,13 @@ export interface PersonFound {
 
 export class People {
   readonly #engine: Pick<Engine, 'read' | 'view'>;
-  readonly #nowMs: () => number;
+  readonly #wallMs: () => number;
   readonly #kept = new Map<string, PersonFound | null>();
   #keptAt = -1;
 
-  constructor(engine: Pick<Engine, 'read' | 'view'>, nowMs: () => number) {
+  constructor(engine: Pick<Engine, 'read' | 'view'>, wallMs: () => number) {
     this.#engine = engine;
-    this.#nowMs = nowMs;
+    this.#wallMs = wallMs;
   }
 
   /** Person whose session began with the sign-in at this log index; null if the session is over. */
@@ -38,7 +38,7 @@ export class People {
   /** Person whose keys are not suspended; null if there is none. */
   lately(id: string): PersonFound | null {
     const found = this.byId(id);
-    return found !== null && this.#nowMs() - found.signedInMs < KEYS_REST_AFTER_MS ? found : null;
+    return found !== null && this.#wallMs() - found.signedInMs < KEYS_REST_AFTER_MS ? found : null;
   }
 
   /** @throws ReplicaUnavailableError when this node has no readable state */

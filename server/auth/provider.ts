@@ -53,12 +53,12 @@ export interface Vouched {
 
 export class Provider {
   readonly #settings: OidcSettings;
-  readonly #tickMs: () => number;
+  readonly #monotonicMs: () => number;
   #discovered: { readonly metadata: oidc.ServerMetadata; readonly atMs: number } | null = null;
 
-  constructor(settings: OidcSettings, tickMs: () => number) {
+  constructor(settings: OidcSettings, monotonicMs: () => number) {
     this.#settings = settings;
-    this.#tickMs = tickMs;
+    this.#monotonicMs = monotonicMs;
   }
 
   /** URL to which the browser is sent to sign in. @throws ProviderError */
@@ -140,10 +140,10 @@ export class Provider {
     // oxlint-disable-next-line typescript/no-deprecated -- marked so to stand out: settings allow it for a provider on this machine only
     const insecure: ((configuration: oidc.Configuration) => void) | null = issuer.startsWith('http:') ? oidc.allowInsecureRequests : null;
     const execute = insecure === null ? [] : [insecure];
-    if (this.#discovered === null || this.#tickMs() - this.#discovered.atMs > freshMs) {
+    if (this.#discovered === null || this.#monotonicMs() - this.#discovered.atMs > freshMs) {
       const options = { timeout: ANSWER_SECONDS_MAX, execute, [oidc.customFetch]: fetch };
       const found = await oidc.discovery(new URL(issuer), clientId, metadata, authentication, options);
-      this.#discovered = { metadata: found.serverMetadata(), atMs: this.#tickMs() };
+      this.#discovered = { metadata: found.serverMetadata(), atMs: this.#monotonicMs() };
     }
     const configuration = new oidc.Configuration(this.#discovered.metadata, clientId, metadata, authentication);
     configuration.timeout = ANSWER_SECONDS_MAX;

@@ -15,15 +15,15 @@ const REASONS_MAX = 40;
 
 export class SignInBuffer {
   readonly #node: string;
-  readonly #tickMs: () => number;
+  readonly #monotonicMs: () => number;
   readonly #byKey = new Map<string, { readonly id: string; readonly name: string; times: number }>();
   readonly #refused = new Map<string, number>();
   #refusalsToldMs: number;
 
-  constructor(node: string, tickMs: () => number) {
+  constructor(node: string, monotonicMs: () => number) {
     this.#node = node;
-    this.#tickMs = tickMs;
-    this.#refusalsToldMs = tickMs();
+    this.#monotonicMs = monotonicMs;
+    this.#refusalsToldMs = monotonicMs();
   }
 
   signedIn({ keyId: id, name }: Pick<Principal, 'keyId' | 'name'>): void {
@@ -40,7 +40,7 @@ export class SignInBuffer {
 
   /** Returns the command with everything that is due now; null if nothing is. Each sign-in is returned once. */
   due(): SignInsCommand | null {
-    const nowMs = this.#tickMs();
+    const nowMs = this.#monotonicMs();
     const withRefusals = this.#refused.size > 0 && nowMs - this.#refusalsToldMs >= REFUSALS_EVERY_MS;
     if (!withRefusals && this.#byKey.size === 0) return null;
     const refused = withRefusals ? [...this.#refused].map(([reason, times]) => ({ reason, times })) : [];

@@ -10,21 +10,21 @@ export class SignInLinks {
 
   issue(
     principal: Principal,
-    nowMs: number,
+    wallMs: number,
     randomBytes: (count: number) => Uint8Array,
   ): { readonly token: string; readonly expiresAtMs: number } {
     const [oldest = ''] = this.#byHash.keys();
     if (this.#byHash.size >= LINKS_MAX) this.#byHash.delete(oldest);
-    const [token, expiresAtMs] = [mintSecret(randomBytes, ''), nowMs + LIFETIME_MS];
+    const [token, expiresAtMs] = [mintSecret(randomBytes, ''), wallMs + LIFETIME_MS];
     this.#byHash.set(hashSecret(token), { principal, expiresAtMs });
     return { token, expiresAtMs };
   }
 
   /** Uses a link up. Returns who asked for it; null if it is unknown, used or expired. */
-  redeem(token: string, nowMs: number): Principal | null {
+  redeem(token: string, wallMs: number): Principal | null {
     const hash = hashSecret(token);
     const link = this.#byHash.get(hash);
     this.#byHash.delete(hash);
-    return link !== undefined && link.expiresAtMs > nowMs ? link.principal : null;
+    return link !== undefined && link.expiresAtMs > wallMs ? link.principal : null;
   }
 }

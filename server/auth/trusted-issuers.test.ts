@@ -12,7 +12,7 @@ test('a file that breaks before the first token comes leaves in force what the n
   writeFileSync(file, JSON.stringify(content));
   let laterMs = 0;
   const faults: unknown[] = [];
-  const issuers = new TrustedIssuers({ file, clientId: null, tickMs: () => laterMs, failed: (error) => faults.push(error) });
+  const issuers = new TrustedIssuers({ file, clientId: null, monotonicMs: () => laterMs, failed: (error) => faults.push(error) });
   writeFileSync(file, '[{');
   laterMs = 60_000;
   expect(issuers.current()).toEqual(content);

@@ -49,7 +49,7 @@ export interface TrustedIssuersOptions {
   /** Path of the file; null to trust nobody. */
   readonly file: string | null;
   readonly clientId: string | null;
-  readonly tickMs: () => number;
+  readonly monotonicMs: () => number;
   /** Called when the file cannot be used. Its last valid content stays in force. */
   readonly failed: (error: unknown) => void;
 }
@@ -68,9 +68,9 @@ export class TrustedIssuers {
 
   /** Returns the list of issuers: the same object until the file changes. */
   current(): readonly TrustedIssuer[] {
-    const { file, clientId, tickMs, failed } = this.#options;
-    if (file === null || tickMs() - this.#lookedAtMs < LOOK_MS) return this.#issuers;
-    this.#lookedAtMs = tickMs();
+    const { file, clientId, monotonicMs, failed } = this.#options;
+    if (file === null || monotonicMs() - this.#lookedAtMs < LOOK_MS) return this.#issuers;
+    this.#lookedAtMs = monotonicMs();
     try {
       const { mtimeMs, ino, size } = statSync(file);
       const stamp = `${mtimeMs} ${ino} ${size}`;

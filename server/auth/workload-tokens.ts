@@ -44,8 +44,8 @@ export interface TokenRefusal {
 
 export interface WorkloadTokensOptions {
   readonly issuers: TrustedIssuers;
-  readonly nowMs: () => number;
-  readonly tickMs: () => number;
+  readonly wallMs: () => number;
+  readonly monotonicMs: () => number;
   readonly refused: (refusal: TokenRefusal) => void;
 }
 
@@ -72,7 +72,7 @@ export class WorkloadTokens {
     this.#follow();
     const found = this.#known.get(hash);
     if (found === undefined) return null;
-    if (found.expiresAtMs > this.#options.nowMs() && found.isTrusted()) return found;
+    if (found.expiresAtMs > this.#options.wallMs() && found.isTrusted()) return found;
     this.#known.delete(hash);
     return null;
   }
@@ -127,9 +127,9 @@ export class WorkloadTokens {
   }
 
   async #verifyBy(trusted: TrustedIssuer, token: string): Promise<VerifiedToken> {
-    const { nowMs, tickMs } = this.#options;
+    const { wallMs, monotonicMs } = this.#options;
     const source = sourceOf(trusted);
-    const keys = this.#keys.get(source) ?? new IssuerKeys(trusted, tickMs);
+    const keys = this.#keys.get(source) ?? new IssuerKeys(trusted, monotonicMs);
     this.#keys.set(source, keys);
     let isPublished: (() => boolean) | undefined;
     const keyOf: JWTVerifyGetKey = async (header) => {
@@ -143,9 +143,9 @@ export class WorkloadTokens {
       algorithms: ALGORITHMS,
       requiredClaims: ['exp', 'sub'],
       clockTolerance: TOLERANCE_SECONDS,
-      currentDate: new Date(nowMs()),
+      currentDate: new Date(wallMs()),
     });
-    const { sub = '', exp = 0, iat = nowMs() / 1000 } = payload;
+    const { sub = '', exp = 0, iat = wallMs() / 1000 } = payload;
     if (exp - iat > LIFETIME_SECONDS_MAX) throw claimError(payload, 'exp', 'it would be valid for more than 7 days');
     const unmet = unmetClaim(trusted, payload);
     if (unmet !== undefined) throw claimError(payload, unmet, `its claim ${unmet} does not match "require"`);
@@ -174,7 +174,7 @@ export class WorkloadTokens {
       // Issuer and key id stay empty if the text is not a token.
     }
     const name = JSON.stringify(refusal);
-    const nowMs = this.#options.tickMs();
+    const nowMs = this.#options.monotonicMs();
     if (nowMs - (this.#told.get(name) ?? -Infinity) < TOLD_AGAIN_MS) return;
     if (this.#told.size >= TOLD_MAX) this.#told.clear();
     this.#told.set(name, nowMs);

@@ -29,8 +29,8 @@ export function preview(text: string, charsMax: number): string {
 }
 
 /** Formats a past time relative to now, such as `3 s ago` or `5 min ago`. */
-export function ago(iso: string, nowMs: number): string {
-  const seconds = Math.max(0, Math.round((nowMs - Date.parse(iso)) / 1000));
+export function ago(iso: string, wallMs: number): string {
+  const seconds = Math.max(0, Math.round((wallMs - Date.parse(iso)) / 1000));
   if (Number.isNaN(seconds)) return iso;
   if (seconds < 90) return `${seconds} s ago`;
   if (seconds < 5400) return `${Math.round(seconds / 60)} min ago`;

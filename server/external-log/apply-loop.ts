@@ -16,7 +16,7 @@ export interface LogApplyLoopOptions {
   readonly machine: StateMachine;
   readonly log: Pick<FetchedLog, 'entries'>;
   /** Returns monotonic time. */
-  readonly nowMs: () => number;
+  readonly monotonicMs: () => number;
   readonly applied: (result: Applied) => void;
 }
 
@@ -58,9 +58,9 @@ export class LogApplyLoop implements Applying {
 
   /** Applies what is due. @param confirmedTo index of the last entry that the store has confirmed */
   run(confirmedTo: number): void {
-    const { machine, log, nowMs } = this.#options;
-    const untilMs = nowMs() + TURN_MS_MAX;
-    while (this.isDue(confirmedTo) && nowMs() < untilMs) {
+    const { machine, log, monotonicMs } = this.#options;
+    const untilMs = monotonicMs() + TURN_MS_MAX;
+    while (this.isDue(confirmedTo) && monotonicMs() < untilMs) {
       const from = machine.applied().index + 1;
       const entries = log.entries(from, confirmedTo, TRANSACTION_BYTES);
       assert(entries[0]?.index === from, () => `entry ${from} was confirmed, and is not at hand`);

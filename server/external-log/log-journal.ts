@@ -12,10 +12,10 @@ type Kept = Omit<JournalEvent, 'ageMs'> & { readonly atMs: number };
 
 export class LogJournal {
   readonly #node: string;
-  readonly #runtime: Pick<Runtime, 'nowMs' | 'wallMs'>;
+  readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wallMs'>;
   #events: readonly Kept[] = [];
 
-  constructor(node: string, runtime: Pick<Runtime, 'nowMs' | 'wallMs'>) {
+  constructor(node: string, runtime: Pick<Runtime, 'monotonicMs' | 'wallMs'>) {
     this.#node = node;
     this.#runtime = runtime;
   }
@@ -37,7 +37,7 @@ export class LogJournal {
     const event: Kept = {
       kind,
       at,
-      atMs: this.#runtime.nowMs(),
+      atMs: this.#runtime.monotonicMs(),
       role,
       term,
       leader,
@@ -49,7 +49,7 @@ export class LogJournal {
   }
 
   report(): ReplicaJournal {
-    const now = this.#runtime.nowMs();
+    const now = this.#runtime.monotonicMs();
     return {
       node: this.#node,
       group: DEFAULT_GROUP,

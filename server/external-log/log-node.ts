@@ -76,7 +76,7 @@ export class LogNode implements NodeServices {
         neighbours: () => this.#neighbours,
       }),
     );
-    const health = new StoreHealth(() => runtime.nowMs(), logger);
+    const health = new StoreHealth(() => runtime.monotonicMs(), logger);
     this.#finder = new LogFinder({
       store,
       health,
@@ -236,7 +236,7 @@ export class LogNode implements NodeServices {
     observer.reopened(DEFAULT_GROUP, state);
     observer.membersChanged();
     observer.published(DEFAULT_GROUP);
-    runTicks({ runtime, tickMs: this.#options.tickMs, signal: this.#stop.signal }, (_ticks, lateMs) => {
+    runTicks({ runtime, tickIntervalMs: this.#options.tickIntervalMs, signal: this.#stop.signal }, (_ticks, lateMs) => {
       this.#lateness.add(lateMs);
       this.#guard(() => this.#tick());
     });
@@ -254,7 +254,7 @@ export class LogNode implements NodeServices {
     this.#comparisons?.tick();
     if (this.#group.noteLevel()) this.#options.observer.published(DEFAULT_GROUP);
     const { serving, machine, applying } = replica;
-    this.#checkpointer.run({ group: DEFAULT_GROUP, serving, machine, applying }, this.#options.runtime.nowMs());
+    this.#checkpointer.run({ group: DEFAULT_GROUP, serving, machine, applying }, this.#options.runtime.monotonicMs());
   }
 
   /**
@@ -366,10 +366,10 @@ export class LogNode implements NodeServices {
     const replica = this.#group.of(group);
     if (replica === null) return { kind: 'no-leader' };
     if (!this.#neighbours.members.some(({ name }) => name === node)) return { kind: 'not-a-voter' };
-    const untilMs = runtime.nowMs() + timeoutMs;
+    const untilMs = runtime.monotonicMs() + timeoutMs;
     if (node === self) replica.takeOver();
     else await this.#transport.request(node, METHOD_TAKE_OVER, packEnvelope({}), { timeoutMs }).catch(() => null);
-    while (runtime.nowMs() < untilMs && replica.serving) {
+    while (runtime.monotonicMs() < untilMs && replica.serving) {
       if (replica.writer === node && replica.writes === (node === self)) return { kind: 'done' };
       await this.#pause(TRANSFER_LOOK_MS);
     }

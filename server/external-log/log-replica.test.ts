@@ -33,7 +33,7 @@ async function replicaOver(
   await log.create(identity, BEGINNING);
   const deferred: (() => void)[] = [];
   const runtime: Runtime = {
-    nowMs: () => clock.ms,
+    monotonicMs: () => clock.ms,
     wallMs: () => 1000,
     random: () => 0.5,
     soon: (run) => void deferred.push(run),

@@ -77,9 +77,9 @@ export class LogReplica {
     const { machine } = options.state;
     const log = new FetchedLog(machine.terms(), machine.applied());
     this.#log = log;
-    this.#startedMs = runtime.nowMs();
+    this.#startedMs = runtime.monotonicMs();
     this.#caughtUpMs = this.#startedMs;
-    this.applying = new LogApplyLoop({ machine, log, nowMs: () => runtime.nowMs(), applied: (result) => this.#answer(result) });
+    this.applying = new LogApplyLoop({ machine, log, monotonicMs: () => runtime.monotonicMs(), applied: (result) => this.#answer(result) });
     const parts = { ...options, machine, log, isServing: () => this.serving, wake: () => this.wake() };
     this.#reader = new StoreReader({
       ...parts,
@@ -155,15 +155,15 @@ export class LogReplica {
   /** Time since the store last gave an answer that agrees with the state; null if it has not since the start. */
   contactMs(): number | null {
     const { contactAtMs } = this.#reader;
-    return contactAtMs === null ? null : this.#options.runtime.nowMs() - contactAtMs;
+    return contactAtMs === null ? null : this.#options.runtime.monotonicMs() - contactAtMs;
   }
 
   #isCutOff(): boolean {
-    return (this.contactMs() ?? this.#options.runtime.nowMs() - this.#startedMs) >= CUT_OFF_MS;
+    return (this.contactMs() ?? this.#options.runtime.monotonicMs() - this.#startedMs) >= CUT_OFF_MS;
   }
 
   lagMs(): number {
-    return this.machine.applied().index >= this.heardOf ? 0 : this.#options.runtime.nowMs() - this.#caughtUpMs;
+    return this.machine.applied().index >= this.heardOf ? 0 : this.#options.runtime.monotonicMs() - this.#caughtUpMs;
   }
 
   // ------------------------------------------------------------------------------------------------------- inputs
@@ -184,7 +184,7 @@ export class LogReplica {
   /** Takes back a proposal that the writer has refused and certainly not proposed. */
   refused(proposal: Proposal): void {
     // While the store is down for this node too, the writer is not to blame.
-    this.#refusedSinceMs = this.#isCutOff() ? null : (this.#refusedSinceMs ?? this.#options.runtime.nowMs());
+    this.#refusedSinceMs = this.#isCutOff() ? null : (this.#refusedSinceMs ?? this.#options.runtime.monotonicMs());
     this.propose(proposal);
   }
 
@@ -207,7 +207,7 @@ export class LogReplica {
 
   tick(): void {
     if (!this.serving) return;
-    const now = this.#options.runtime.nowMs();
+    const now = this.#options.runtime.monotonicMs();
     this.#proposals.expire(now, (proposal) => Math.max(0, now - proposal.deadlineMs));
     this.#writer.tick();
     // A question ends when the call to the store ends, or at its own deadline.
@@ -233,7 +233,7 @@ export class LogReplica {
       this.applying.run(this.#reader.confirmed);
       const applied = this.machine.applied().index;
       this.#log.forget(applied, REMEMBERED_BYTES);
-      if (applied >= this.heardOf) this.#caughtUpMs = runtime.nowMs();
+      if (applied >= this.heardOf) this.#caughtUpMs = runtime.monotonicMs();
     });
     if (this.applying.isDue(this.#reader.confirmed)) this.wake();
     this.#reader.turn();
@@ -247,7 +247,7 @@ export class LogReplica {
       writes: this.writes,
       writer: this.writer,
       awayMs: callbacks.awayMs(this.writer),
-      refusingMs: this.#refusedSinceMs === null ? 0 : runtime.nowMs() - this.#refusedSinceMs,
+      refusingMs: this.#refusedSinceMs === null ? 0 : runtime.monotonicMs() - this.#refusedSinceMs,
       hasProposals: this.#proposals.queued > 0,
       isFirst: callbacks.isFirst(),
     });

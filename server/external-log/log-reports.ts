@@ -52,7 +52,7 @@ export class LogReports {
 
   constructor(parts: LogReportsOptions) {
     this.#parts = parts;
-    this.#startedMs = parts.options.runtime.nowMs();
+    this.#startedMs = parts.options.runtime.monotonicMs();
     this.journal = new LogJournal(parts.options.name, parts.options.runtime);
   }
 
@@ -89,8 +89,8 @@ export class LogReports {
     );
     // A node that still looks for its log reports that itself.
     if (this.#store !== null) this.#parts.health.tick(this.#isInContact());
-    if (runtime.nowMs() < this.#askStoreMs) return;
-    this.#askStoreMs = runtime.nowMs() + ASK_STORE_MS;
+    if (runtime.monotonicMs() < this.#askStoreMs) return;
+    this.#askStoreMs = runtime.monotonicMs() + ASK_STORE_MS;
     void this.#askStore();
   }
 
@@ -103,7 +103,7 @@ export class LogReports {
     } catch (error) {
       if (!(error instanceof StoreUnreachableError)) throw error;
       // The last facts stay valid until the store answers again.
-      this.#askStoreMs = this.#parts.options.runtime.nowMs() + ASK_STORE_MS / 10;
+      this.#askStoreMs = this.#parts.options.runtime.monotonicMs() + ASK_STORE_MS / 10;
     }
   }
 

@@ -71,7 +71,7 @@ export class Neighbours {
 
   tick(): void {
     for (const { name } of this.#members) this.awayMs(name);
-    const now = this.#options.runtime.nowMs();
+    const now = this.#options.runtime.monotonicMs();
     if (this.#isWithdrawn || this.#announcing !== null || now < this.#nextMs) return;
     this.#lastMs = now;
     this.#nextMs = now + ANNOUNCE_MS;
@@ -82,7 +82,7 @@ export class Neighbours {
 
   /** Card of another running node with this node's name; null if there is none. */
   get duplicate(): NodeDescriptor | null {
-    return this.#duplicate !== null && this.#options.runtime.nowMs() < this.#duplicate.untilMs ? this.#duplicate.card : null;
+    return this.#duplicate !== null && this.#options.runtime.monotonicMs() < this.#duplicate.untilMs ? this.#duplicate.card : null;
   }
 
   /** Reads the cards again soon. A node that connects or disconnects may be new, have new addresses, or have withdrawn. */
@@ -113,7 +113,7 @@ export class Neighbours {
       return true;
     } catch (error) {
       if (!(error instanceof StoreUnreachableError)) throw error;
-      this.#nextMs = this.#options.runtime.nowMs() + ANNOUNCE_MS / 10;
+      this.#nextMs = this.#options.runtime.monotonicMs() + ANNOUNCE_MS / 10;
       return false;
     }
   }
@@ -124,9 +124,9 @@ export class Neighbours {
     const isAnnounced = await this.#attempt(async () => {
       const cards = sinceMs === null ? [] : await store.nodes();
       await store.announce(card);
-      if (sinceMs !== null) await this.#review(cards, runtime.nowMs() - sinceMs);
+      if (sinceMs !== null) await this.#review(cards, runtime.monotonicMs() - sinceMs);
     });
-    this.#announcedSinceMs = isAnnounced ? (sinceMs ?? runtime.nowMs()) : null;
+    this.#announcedSinceMs = isAnnounced ? (sinceMs ?? runtime.monotonicMs()) : null;
     // A store that refuses writes still lists the nodes.
     await this.#attempt(async () => this.#list(await store.nodes()));
   }
@@ -146,7 +146,7 @@ export class Neighbours {
         logger('warn', 'member-expired', { member: name });
       } else if (incarnation !== own.incarnation && ageMs <= writableMs) {
         if (this.duplicate === null) logger('error', 'duplicate-node-name', { url, peer });
-        this.#duplicate = { card, untilMs: runtime.nowMs() + RENEWED_MS };
+        this.#duplicate = { card, untilMs: runtime.monotonicMs() + RENEWED_MS };
       }
     }
   }
@@ -174,9 +174,9 @@ export class Neighbours {
     const { transport, runtime } = this.#options;
     const { connected } = this;
     const name = connected[this.#offers.count % connected.length];
-    if (name === undefined || runtime.nowMs() < this.#offers.nextMs) return;
+    if (name === undefined || runtime.monotonicMs() < this.#offers.nextMs) return;
     this.#offers.count += 1;
-    this.#offers.nextMs = runtime.nowMs() + ASK_MS;
+    this.#offers.nextMs = runtime.monotonicMs() + ASK_MS;
     transport.request(name, METHOD_TAKE_OVER, packEnvelope({ ifSpace: true }), { timeoutMs: ASK_MS }).catch(() => null);
   }
 
@@ -200,7 +200,7 @@ export class Neighbours {
 
   /** How long a node has been disconnected; null if it is connected. */
   awayMs(name: string): number | null {
-    const now = this.#options.runtime.nowMs();
+    const now = this.#options.runtime.monotonicMs();
     if (this.#isConnected(name)) {
       this.#awaySince.delete(name);
       return null;

@@ -37,7 +37,7 @@ export interface LogNodeOptions {
   readonly url: string;
   readonly clusterName: string;
   readonly version: string;
-  readonly tickMs: number;
+  readonly tickIntervalMs: number;
   /** Time without an answer of the store after which this node's data may be old. */
   readonly staleAfterMs: number;
   readonly readyLagEntriesMax: number;

@@ -14,7 +14,7 @@ test('a scrub repeats a comparison that left out the maker of its snapshot, but 
     self,
     store: { snapshots: async () => [{ id: 's', position, maker: self }], read: async () => [{ first: 1 }], trim },
     limits: SNAPSHOT_LIMITS,
-    runtime: { nowMs: () => nowMs },
+    runtime: { monotonicMs: () => nowMs },
     machine: () => ({ encryption: () => ({ scrubIndex: 5 }), applied: () => position }),
     verdict: () => verdict,
     members: () => [member('n1'), member('n2')],

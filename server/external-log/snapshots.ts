@@ -65,7 +65,7 @@ export class Snapshots implements ScrubbedLog {
 
   constructor(options: SnapshotsOptions) {
     this.#options = options;
-    this.#lookedMs = options.runtime.nowMs();
+    this.#lookedMs = options.runtime.monotonicMs();
   }
 
   get made(): number {
@@ -77,8 +77,8 @@ export class Snapshots implements ScrubbedLog {
     const state = this.#isBusy ? null : machine();
     if (state === null) return;
     const isUrgent = state.encryption().scrubIndex > this.#scrubbed && this.#scrubAwaits === '';
-    if (runtime.nowMs() < this.#lookedMs + (isUrgent ? SCRUB_LOOK_MS : limits.lookMs)) return;
-    this.#lookedMs = runtime.nowMs();
+    if (runtime.monotonicMs() < this.#lookedMs + (isUrgent ? SCRUB_LOOK_MS : limits.lookMs)) return;
+    this.#lookedMs = runtime.monotonicMs();
     void this.#look();
   }
 

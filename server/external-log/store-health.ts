@@ -26,15 +26,15 @@ interface FailingAppends {
 }
 
 export class StoreHealth {
-  readonly #nowMs: () => number;
+  readonly #monotonicMs: () => number;
   readonly #logger: Logger;
   #headFault: StoreFault | null = null;
   #refusal: string | null = null;
   #appends: FailingAppends | null = null;
   #logged: (StoreFault & { readonly atMs: number }) | null = null;
 
-  constructor(nowMs: () => number, logger: Logger) {
-    this.#nowMs = nowMs;
+  constructor(monotonicMs: () => number, logger: Logger) {
+    this.#monotonicMs = monotonicMs;
     this.#logger = logger;
   }
 
@@ -56,10 +56,10 @@ export class StoreHealth {
   }
 
   async append(index: number, call: Promise<Append>): Promise<Append> {
-    const { fromMs = this.#nowMs() + APPEND_MS, detail = 'an append is not confirmed' } = this.#failing() ?? {};
+    const { fromMs = this.#monotonicMs() + APPEND_MS, detail = 'an append is not confirmed' } = this.#failing() ?? {};
     this.#appends = { index, fromMs, detail, untilMs: Number.POSITIVE_INFINITY };
     const answer = await call;
-    const now = this.#nowMs();
+    const now = this.#monotonicMs();
     const isRefused = answer.kind === 'refused' && answer.code !== 'too-large';
     this.#appends =
       isRefused || answer.kind === 'unknown'
@@ -69,20 +69,20 @@ export class StoreHealth {
   }
 
   #failing(): FailingAppends | null {
-    return this.#appends !== null && this.#nowMs() < this.#appends.untilMs ? this.#appends : null;
+    return this.#appends !== null && this.#monotonicMs() < this.#appends.untilMs ? this.#appends : null;
   }
 
   /** Why this node cannot write to the store; null if nothing suggests that. */
   fault(isInContact: boolean): StoreFault | null {
     if (!isInContact) return this.#headFault ?? SILENT;
     const failing = this.#failing();
-    const detail = this.#refusal ?? (failing !== null && this.#nowMs() >= failing.fromMs ? failing.detail : null);
+    const detail = this.#refusal ?? (failing !== null && this.#monotonicMs() >= failing.fromMs ? failing.detail : null);
     return detail === null ? null : { code: 'store-refuses-writes', detail };
   }
 
   /** Logs changes. A response that is only late is not logged until it times out. */
   tick(isInContact: boolean): void {
-    const [fault, logged, atMs] = [this.fault(isInContact), this.#logged, this.#nowMs()];
+    const [fault, logged, atMs] = [this.fault(isInContact), this.#logged, this.#monotonicMs()];
     if (fault === SILENT || fault?.detail === logged?.detail) return;
     if (logged !== null && fault?.code === logged.code && atMs - logged.atMs < LOG_MS) return;
     this.#logged = fault === null ? null : { ...fault, atMs };

@@ -122,7 +122,7 @@ export class StoreReader {
   /** @param isTold whether another node reports when the log grows */
   tick(isTold: boolean): void {
     this.#isResting = false;
-    if (this.#options.runtime.nowMs() - this.#askedMs >= (isTold ? LOOK_MS : LOOK_ALONE_MS)) this.look();
+    if (this.#options.runtime.monotonicMs() - this.#askedMs >= (isTold ? LOOK_MS : LOOK_ALONE_MS)) this.look();
   }
 
   /** Continues with waiting work: questions, and records that were not read because too many waited to be applied. */
@@ -142,7 +142,7 @@ export class StoreReader {
   async #ask(): Promise<void> {
     const { runtime, guard, isServing, reads, log, wake } = this.#options;
     this.#asking = true;
-    this.#askedMs = runtime.nowMs();
+    this.#askedMs = runtime.monotonicMs();
     const request = reads.startRound(this.#askedMs);
     const askedAt = log.position;
     const head = await this.#headOrNull();
@@ -214,7 +214,7 @@ export class StoreReader {
 
   /** Entries up to `index` are as durable as the store makes anything. */
   confirm(index: number): void {
-    this.#contactAtMs = this.#options.runtime.nowMs();
+    this.#contactAtMs = this.#options.runtime.monotonicMs();
     this.#confirmed = Math.max(this.#confirmed, index);
   }
 

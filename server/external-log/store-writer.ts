@@ -84,7 +84,7 @@ export class StoreWriter {
 
   /** Answers callers whose deadline has passed. Their proposals may still be appended. */
   tick(): void {
-    const now = this.#options.runtime.nowMs();
+    const now = this.#options.runtime.monotonicMs();
     this.#carried = this.#carried.map((proposal) => {
       if (proposal === null || proposal.deadlineMs > now) return proposal;
       proposal.settle({ kind: 'unknown', reason: 'deadline' });
@@ -140,7 +140,7 @@ export class StoreWriter {
   write(): void {
     const { self, log, proposals, reader, runtime, wake } = this.#options;
     const { term, onItsWay } = this.#writing;
-    if (onItsWay?.phase === 'ready' && runtime.nowMs() >= this.#notBeforeMs) void this.#send();
+    if (onItsWay?.phase === 'ready' && runtime.monotonicMs() >= this.#notBeforeMs) void this.#send();
     if (term === null || onItsWay !== null || reader().wentBack !== null) return;
     const commands = this.#commands();
     if (commands.length === 0 && !this.#wantsMarker) {
@@ -197,17 +197,17 @@ export class StoreWriter {
         break;
       case 'unknown':
         if (isOnItsWay) this.#inDoubt = record;
-        if (runtime.nowMs() - this.#toldMs >= TELL_MS) {
-          this.#toldMs = runtime.nowMs();
+        if (runtime.monotonicMs() - this.#toldMs >= TELL_MS) {
+          this.#toldMs = runtime.monotonicMs();
           logger('warn', 'append-unanswered', { first: record.first, term: record.term, detail: answer.detail });
         }
-        this.#notBeforeMs = runtime.nowMs() + RETRY_MS;
+        this.#notBeforeMs = runtime.monotonicMs() + RETRY_MS;
         runtime.after(RETRY_MS, wake);
         reader().look();
         return;
       case 'refused':
-        if (runtime.nowMs() - this.#toldMs < TELL_MS) break;
-        this.#toldMs = runtime.nowMs();
+        if (runtime.monotonicMs() - this.#toldMs < TELL_MS) break;
+        this.#toldMs = runtime.monotonicMs();
         logger('error', 'append-refused', { code: answer.code, detail: answer.detail });
     }
     wake();
@@ -218,7 +218,7 @@ export class StoreWriter {
     if (record === this.#inDoubt) this.endAll({ kind: 'unknown', reason: 'leadership-lost' });
     else if (code === 'too-large') this.endAll({ kind: 'refused', code });
     else this.endAll({ kind: 'refused', code: code === 'full' ? 'storage-full' : 'not-ready', byStore: true });
-    this.#notBeforeMs = this.#options.runtime.nowMs() + REFUSED_MS;
+    this.#notBeforeMs = this.#options.runtime.monotonicMs() + REFUSED_MS;
   }
 
   // ------------------------------------------------------------------------------------------------------- taking over
@@ -229,7 +229,7 @@ export class StoreWriter {
    */
   async takeOver(isWanted: () => boolean): Promise<void> {
     const { runtime, reader, guard, log, machine, isServing, furthestPeer, wake } = this.#options;
-    if (this.#takingOver || reader().wentBack !== null || runtime.nowMs() < this.#notBeforeMs) return;
+    if (this.#takingOver || reader().wentBack !== null || runtime.monotonicMs() < this.#notBeforeMs) return;
     this.#takingOver = true;
     const head = await reader().endIfLevel();
     const furthest = head === null ? null : await furthestPeer();

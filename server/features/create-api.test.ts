@@ -14,11 +14,13 @@ const start = apiFixture();
 
 describe('limits', () => {
   test('of sign-ins hold per address, for the right key too, until time has passed', async () => {
-    let nowMs = 1_000_000;
+    let wallMs = 1_000_000;
     const {
       app,
       apis: { adminKey },
-    } = start({ sources: { nowMs: () => nowMs, tickMs: () => performance.now(), randomBytes: (count) => new Uint8Array(count).fill(7) } });
+    } = start({
+      sources: { wallMs: () => wallMs, monotonicMs: () => performance.now(), randomBytes: (count) => new Uint8Array(count).fill(7) },
+    });
     const signIn = async (key: string): Promise<number> =>
       (
         await app.inject({
@@ -30,27 +32,27 @@ describe('limits', () => {
       ).statusCode;
     for (let attempt = 0; attempt < 10; attempt += 1) expect(await signIn('confman_wrong')).toBe(401);
     expect([await signIn('confman_wrong'), await signIn(adminKey)]).toEqual([429, 429]);
-    nowMs += 60_000;
+    wallMs += 60_000;
     expect(await signIn(adminKey)).toBe(200);
   });
 
   test('of sessions and keys hold by the clock', async () => {
-    let nowMs = Date.now();
+    let wallMs = Date.now();
     const {
       app,
       apis: { adminKey },
     } = start({
       settings: { sessionMs: 60_000 },
       sources: {
-        nowMs: () => nowMs,
-        tickMs: () => performance.now(),
+        wallMs: () => wallMs,
+        monotonicMs: () => performance.now(),
         randomBytes: (count) => crypto.getRandomValues(new Uint8Array(count)),
       },
     });
     const made = await ask(app, 'POST', '/api/v1/keys', {
       name: 'short',
       role: 'viewer',
-      expiresAt: new Date(nowMs + 30_000).toISOString(),
+      expiresAt: new Date(wallMs + 30_000).toISOString(),
     });
     const { secret } = made.json<{ secret: string }>();
     const signed = await app.inject({
@@ -65,9 +67,9 @@ describe('limits', () => {
       (await app.inject({ url: '/api/v1/session', headers: { cookie } })).statusCode,
     ];
     expect(await statuses()).toEqual([200, 200]);
-    nowMs += 30_000;
+    wallMs += 30_000;
     expect(await statuses()).toEqual([401, 200]);
-    nowMs += 30_000;
+    wallMs += 30_000;
     expect(await statuses()).toEqual([401, 401]);
   });
 

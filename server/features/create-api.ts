@@ -84,8 +84,8 @@ export function createApi(options: ApiOptions): FastifyInstance {
   const stop = new AbortController();
   // Every pending request of a background job listens to it.
   setMaxListeners(0, stop.signal);
-  const uses = new KeyUsage((options.sources ?? SYSTEM_SOURCES).nowMs);
-  const readAudit = new ReadAudit(engine, (options.sources ?? SYSTEM_SOURCES).tickMs);
+  const uses = new KeyUsage((options.sources ?? SYSTEM_SOURCES).wallMs);
+  const readAudit = new ReadAudit(engine, (options.sources ?? SYSTEM_SOURCES).monotonicMs);
   const api = runtimeOf(options, routes, uses, readAudit, stop.signal);
   const app = createApp(api, routes, consulTarget);
   addConsulRoutes(app, api);
@@ -127,38 +127,38 @@ function runtimeOf(
 ): FeatureRuntime {
   const { engine, settings, version } = options;
   const sources = options.sources ?? SYSTEM_SOURCES;
-  const { tickMs } = sources;
-  const access = createRouting(engine, settings, tickMs, valueGate(readAudit));
+  const { monotonicMs } = sources;
+  const access = createRouting(engine, settings, monotonicMs, valueGate(readAudit));
   const values = new ValueValidator(options.valueThread ?? null);
   const sealer = new SessionSealer(options.sessionSecret, sources.randomBytes, () => sessionLineage(engine), options.acceptedSecrets);
   const { rules } = access;
   const issuers = new TrustedIssuers({
     file: settings.trustedIssuersFile,
     clientId: settings.oidc?.clientId ?? null,
-    tickMs,
+    monotonicMs,
     failed: (error) => options.logger.error({ err: error, file: settings.trustedIssuersFile }, 'trusted-issuers-not-read'),
   });
   const accessRules = new RuleTable(engine, () => rules.epoch(), settings.localUsers);
   const authenticator = new Authenticator({
     keys: new KeyTable(engine),
-    people: new People(engine, sources.nowMs),
+    people: new People(engine, sources.wallMs),
     rules: accessRules,
     tokens: new WorkloadTokens({
       issuers,
-      nowMs: sources.nowMs,
-      tickMs,
+      wallMs: sources.wallMs,
+      monotonicMs,
       refused: (refusal) => options.logger.warn(refusal, 'token-refused'),
     }),
     sealer,
     clusterId: () => clusterIdOf({ engine }),
     applied: () => access.replicas.position(CLUSTER_GROUP),
-    nowMs: sources.nowMs,
+    wallMs: sources.wallMs,
     used: (id) => uses.record(id),
   });
   const readers = new Readers(sources, Buffer.from(sources.randomBytes(6)).toString('hex'));
   const dispatcher = new Dispatcher(access, stopping);
   const selections = new Selections(access, access.groupClient(stopping));
-  const instances = new Instances(engine, readers, tickMs);
+  const instances = new Instances(engine, readers, monotonicMs);
   const restarts = new RestartNode({ ...access, sources, instances, selections }, settings.streamsMax, stopping, () => readers.touch());
   const services: RolloutServices = {
     ...access,
@@ -189,17 +189,17 @@ function runtimeOf(
     authenticator,
     sessions: { authenticator, sealer, limit: new SignInLimit(), links: new SignInLinks(), sessionMs: settings.sessionMs },
     people: {
-      provider: settings.oidc === null ? null : lazyProvider(settings.oidc, tickMs),
+      provider: settings.oidc === null ? null : lazyProvider(settings.oidc, monotonicMs),
       rules: accessRules,
       issuers,
       sealer,
       sessionMs: settings.sessionMs,
     },
     passwords: new PasswordSignIn(services),
-    signIns: new SignInBuffer(engine.nodeId, tickMs),
+    signIns: new SignInBuffer(engine.nodeId, monotonicMs),
     joinKeys: [options.sessionSecret, ...(options.acceptedSecrets ?? [])].map(joinKey),
     joinLimit: new SignInLimit(),
-    statuses: new StatusFeed(engine, sources.tickMs),
+    statuses: new StatusFeed(engine, sources.monotonicMs),
     readers,
     metrics: metricsOf(services, pathWaits),
     headers,

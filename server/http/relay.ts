@@ -77,7 +77,7 @@ export async function relayTo(api: ApiRuntime, node: string, input: RelayInput):
 /** A long poll waits on this node, and repeats its request. Waiting on the other would use up the peer requests that writes need. */
 async function poll(api: ApiRuntime, node: string, input: RelayInput, pollMs: number): Promise<RelayAnswer> {
   const { waits } = api.services;
-  const deadlineMs = waits.nowMs() + pollMs - (performance.now() - input.request.startedMs);
+  const deadlineMs = waits.monotonicMs() + pollMs - (performance.now() - input.request.startedMs);
   for (;;) {
     const answer = await exchange(api, node, input);
     const restMs = waits.restMs(deadlineMs);

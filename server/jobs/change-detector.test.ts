@@ -4,7 +4,7 @@ import { ChangeDetector } from './change-detector.ts';
 function fixture(index: 'appliedIndex' | 'commonIndex') {
   const node = { appliedIndex: 0, commonIndex: 0, nowMs: 0, isHere: true };
   const changes = new ChangeDetector(
-    { engine: { view: () => node }, remote: { isHere: () => node.isHere }, sources: { tickMs: () => node.nowMs } },
+    { engine: { view: () => node }, remote: { isHere: () => node.isHere }, sources: { monotonicMs: () => node.nowMs } },
     index,
   );
   const handle = (): void => changes.markHandled('a', changes.versionOf('a'));

@@ -9,7 +9,7 @@ type Index = 'appliedIndex' | 'commonIndex';
 export interface ChangeSources {
   readonly engine: { view(group: string): Readonly<Record<Index, number>> };
   readonly remote: { isHere(group: string): boolean };
-  readonly sources: { tickMs(): number };
+  readonly sources: { monotonicMs(): number };
 }
 
 export class ChangeDetector {
@@ -25,7 +25,7 @@ export class ChangeDetector {
   /** Take the version before reading the group, so that a change during the read is detected in the next round. */
   versionOf(group: string): string {
     const { engine, remote, sources } = this.#node;
-    return remote.isHere(group) ? `at ${engine.view(group)[this.#index]}` : `poll ${Math.floor(sources.tickMs() / POLL_MS)}`;
+    return remote.isHere(group) ? `at ${engine.view(group)[this.#index]}` : `poll ${Math.floor(sources.monotonicMs() / POLL_MS)}`;
   }
 
   hasChanged(group: string, version: string): boolean {

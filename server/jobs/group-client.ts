@@ -16,5 +16,5 @@ export interface GroupClient {
   /** Reads linearizably; null if that is not possible in time. */
   readLatest<N extends QueryName>(group: string, query: Query<N>): Promise<ReadAnswer<N> | null>;
   /** Monotonic time in milliseconds. */
-  nowMs(): number;
+  monotonicMs(): number;
 }

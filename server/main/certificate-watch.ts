@@ -74,10 +74,10 @@ export class CertificateWatch {
     this.use('peer-tls-cert', cert);
   }
 
-  reasons(nowMs = Date.now()): readonly Reason[] {
+  reasons(wallMs = Date.now()): readonly Reason[] {
     return [...this.#validities].flatMap(([setting, { fromMs, toMs }]): Reason | [] => {
-      if (Number.isNaN(toMs - fromMs) || toMs - nowMs > Math.min(WARNING_MS, (toMs - fromMs) * WARNING_SHARE)) return [];
-      const hasExpired = nowMs > toMs;
+      if (Number.isNaN(toMs - fromMs) || toMs - wallMs > Math.min(WARNING_MS, (toMs - fromMs) * WARNING_SHARE)) return [];
+      const hasExpired = wallMs > toMs;
       const isAuthority = setting === 'peer-tls-ca';
       const what = isAuthority ? 'certificate authority behind the peer-tls-cert' : setting;
       return {

@@ -30,8 +30,8 @@ import { startEncryption } from './start-encryption.ts';
 const data = workerData as ConsensusThreadData;
 const { settings, secret, seedKeyHash, version } = data;
 
-function timing(): { electionTicks: number; heartbeatTicks: number; tickMs: number } {
-  return { electionTicks: Math.round(settings.electionTimeoutMs / settings.tickMs), heartbeatTicks: 1, tickMs: settings.tickMs };
+function timing(): { electionTicks: number; heartbeatTicks: number; tickIntervalMs: number } {
+  return { electionTicks: Math.round(settings.electionTimeoutMs / settings.tickMs), heartbeatTicks: 1, tickIntervalMs: settings.tickMs };
 }
 
 /**

@@ -39,7 +39,7 @@ export function fatal(reason: string, error: Error): never {
 }
 
 export const runtime: Runtime = {
-  nowMs: processNowMs,
+  monotonicMs: processNowMs,
   wallMs: () => Date.now(),
   random: () => Math.random(),
   soon: queueMicrotask,

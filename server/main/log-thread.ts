@@ -35,7 +35,7 @@ async function start(): Promise<void> {
     peerAddress: settings.advertisePeer,
     url: settings.advertiseUrl,
     version,
-    tickMs: settings.tickMs,
+    tickIntervalMs: settings.tickMs,
     staleAfterMs: settings.electionTimeoutMs,
     readyLagEntriesMax: settings.readyLagEntriesMax,
     seedKeyHash,

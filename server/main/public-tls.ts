@@ -15,10 +15,10 @@ export function readPublicTls({ certFile, keyFile }: NonNullable<NodeSettings['t
   return { cert: readFileSync(certFile), key: readFileSync(keyFile) };
 }
 
-function validityFault({ validFrom, validTo }: X509Certificate, nowMs: number): string | null {
+function validityFault({ validFrom, validTo }: X509Certificate, wallMs: number): string | null {
   if (Number.isNaN(Date.parse(validFrom) + Date.parse(validTo))) return 'the certificate has a malformed date';
-  if (nowMs < Date.parse(validFrom)) return `the certificate is valid only from ${new Date(validFrom).toISOString()}`;
-  return nowMs > Date.parse(validTo) ? `the certificate has expired on ${new Date(validTo).toISOString()}` : null;
+  if (wallMs < Date.parse(validFrom)) return `the certificate is valid only from ${new Date(validFrom).toISOString()}`;
+  return wallMs > Date.parse(validTo) ? `the certificate has expired on ${new Date(validTo).toISOString()}` : null;
 }
 
 /** @throws SettingsError if clients would refuse the certificate for its dates */
@@ -28,13 +28,13 @@ export function checkPublicCertificate({ tls }: Pick<NodeSettings, 'tls'>): void
 }
 
 /** Says why clients would refuse the next certificate; null if it is no worse than the current one. A proxy may use other names. */
-export function replacementFault(current: PublicTls, next: PublicTls, advertiseUrl: string, nowMs: number): string | null {
+export function replacementFault(current: PublicTls, next: PublicTls, advertiseUrl: string, wallMs: number): string | null {
   const [before, after] = [new X509Certificate(current.cert), new X509Certificate(next.cert)];
   const host = new URL(advertiseUrl).hostname.replaceAll(/[[\]]/g, '');
   const covers = (one: X509Certificate): boolean => (isIP(host) === 0 ? one.checkHost(host) : one.checkIP(host)) !== undefined;
   return (
-    validityFault(after, nowMs) ??
-    (validityFault(before, nowMs) === null && covers(before) && !covers(after)
+    validityFault(after, wallMs) ??
+    (validityFault(before, wallMs) === null && covers(before) && !covers(after)
       ? `the certificate does not cover ${host}, the host of advertise-url`
       : null)
   );

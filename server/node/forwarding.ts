@@ -46,7 +46,7 @@ export class Forwarder {
   }
 
   async #send(group: string, leader: string, proposal: Proposal): Promise<void> {
-    const timeoutMs = proposal.deadlineMs - this.#runtime.nowMs();
+    const timeoutMs = proposal.deadlineMs - this.#runtime.monotonicMs();
     if (timeoutMs <= 0) {
       proposal.settle({ kind: 'no-leader', waitedMs: 0 });
       return;
@@ -77,12 +77,12 @@ export class Forwarder {
  */
 export function proposeForwarded(
   node: { propose(group: string, proposal: Proposal): void },
-  runtime: Pick<Runtime, 'nowMs'>,
+  runtime: Pick<Runtime, 'monotonicMs'>,
   body: Uint8Array,
   timeoutMs: number,
 ): Promise<Uint8Array> {
   const { group, frees, command } = decodeForwarded(body);
-  const deadlineMs = runtime.nowMs() + timeoutMs;
+  const deadlineMs = runtime.monotonicMs() + timeoutMs;
   return new Promise((resolve) => {
     node.propose(group, {
       bytes: command,

@@ -27,7 +27,7 @@ test.each<[string, number | null, number | null, number, boolean]>([
 ])('a key %s', (_what, lifeDays, usedDay, today, warns) => {
   const h = new Harness();
   create(h, 'k2', lifeDays, usedDay);
-  expect(new KeyExpiryWatch({ nowMs: () => 0, wallMs: () => day(today) }).reasons(h.machine)).toHaveLength(Number(warns));
+  expect(new KeyExpiryWatch({ monotonicMs: () => 0, wallMs: () => day(today) }).reasons(h.machine)).toHaveLength(Number(warns));
 });
 
 test('one warning counts the keys, names none, scans rarely, and clears when they are revoked', () => {
@@ -36,7 +36,7 @@ test('one warning counts the keys, names none, scans rarely, and clears when the
   create(h, 'k3', 362, 359);
   const scans = vi.spyOn(h.machine, 'expiringKeys');
   let nowMs = 0;
-  const watch = new KeyExpiryWatch({ nowMs: () => nowMs, wallMs: () => day(360) });
+  const watch = new KeyExpiryWatch({ monotonicMs: () => nowMs, wallMs: () => day(360) });
   const textsAfter = (ms: number): readonly string[] => {
     nowMs += ms;
     return watch.reasons(h.machine).map(({ text }) => text);

@@ -7,18 +7,18 @@ import type { Runtime } from './runtime.ts';
 const KEPT_MS = { calm: 60_000, warning: 5_000 };
 
 export class KeyExpiryWatch {
-  readonly #runtime: Pick<Runtime, 'nowMs' | 'wallMs'>;
+  readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wallMs'>;
   #reasons: readonly Reason[] = [];
   #nextMs = -Infinity;
 
-  constructor(runtime: Pick<Runtime, 'nowMs' | 'wallMs'>) {
+  constructor(runtime: Pick<Runtime, 'monotonicMs' | 'wallMs'>) {
     this.#runtime = runtime;
   }
 
   /** @param machine the state of `default`; null if it is out of service */
   reasons(machine: Pick<StateMachine, 'expiringKeys'> | null): readonly Reason[] {
     if (machine === null) return [];
-    const nowMs = this.#runtime.nowMs();
+    const nowMs = this.#runtime.monotonicMs();
     if (nowMs < this.#nextMs) return this.#reasons;
     this.#reasons = reasonsOf(machine, this.#runtime.wallMs());
     this.#nextMs = nowMs + (this.#reasons.length === 0 ? KEPT_MS.calm : KEPT_MS.warning);

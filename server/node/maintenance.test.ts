@@ -27,7 +27,7 @@ function leader(portions: number, options: Partial<MaintenanceOptions> = {}) {
       },
     },
     runtime: {
-      nowMs: () => world.nowMs,
+      monotonicMs: () => world.nowMs,
       wallMs: () => world.nowMs,
       random: () => 0,
       soon: (run) => run(),

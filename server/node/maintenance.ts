@@ -51,7 +51,7 @@ export class Maintenance {
 
   constructor(options: MaintenanceOptions) {
     this.#options = options;
-    this.#nextExpireMs = options.runtime.nowMs() + EXPIRE_EVERY_MS;
+    this.#nextExpireMs = options.runtime.monotonicMs() + EXPIRE_EVERY_MS;
   }
 
   /** Checks for work, because this node may have become the leader. */
@@ -67,7 +67,7 @@ export class Maintenance {
     this.#raiseLevel();
     this.#sweep();
     const { runtime } = this.#options;
-    if (runtime.nowMs() < this.#nextExpireMs || this.#expiring || this.#idle()) return;
+    if (runtime.monotonicMs() < this.#nextExpireMs || this.#expiring || this.#idle()) return;
     this.#expiring = true;
     this.#expire();
   }
@@ -80,7 +80,7 @@ export class Maintenance {
   #idle(): boolean {
     const { groups, group, runtime } = this.#options;
     const at = this.#expiredAt;
-    return at !== null && groups.machine(group)?.applied().index === at.index && runtime.nowMs() - at.ms < EXPIRE_IDLE_MS;
+    return at !== null && groups.machine(group)?.applied().index === at.index && runtime.monotonicMs() - at.ms < EXPIRE_IDLE_MS;
   }
 
   #leads(): boolean {
@@ -105,8 +105,8 @@ export class Maintenance {
   /** Raises the level once every member runs a program that knows the next one. */
   #raiseLevel(): void {
     const { groups, group, runtime, commonLevel, logger } = this.#options;
-    if (this.#raising || this.#seeding || runtime.nowMs() < this.#nextRaiseMs || !this.#leads()) return;
-    this.#nextRaiseMs = runtime.nowMs() + RAISE_EVERY_MS;
+    if (this.#raising || this.#seeding || runtime.monotonicMs() < this.#nextRaiseMs || !this.#leads()) return;
+    this.#nextRaiseMs = runtime.monotonicMs() + RAISE_EVERY_MS;
     const machine = groups.machine(group);
     const level = commonLevel();
     if (machine === null || level === null || level <= machine.level()) return;
@@ -147,8 +147,8 @@ export class Maintenance {
       const more = outcome.kind === 'applied' && outcome.applied.result?.kind === 'done' && outcome.applied.result.more === true;
       if (more && this.#leads()) return this.#expire();
       this.#expiring = false;
-      if (outcome.kind === 'applied') this.#expiredAt = { index: outcome.applied.position.index, ms: runtime.nowMs() };
-      this.#nextExpireMs = runtime.nowMs() + EXPIRE_EVERY_MS;
+      if (outcome.kind === 'applied') this.#expiredAt = { index: outcome.applied.position.index, ms: runtime.monotonicMs() };
+      this.#nextExpireMs = runtime.monotonicMs() + EXPIRE_EVERY_MS;
     });
   }
 
@@ -164,7 +164,7 @@ export class Maintenance {
     });
     groups.propose(group, {
       bytes,
-      deadlineMs: runtime.nowMs() + PROPOSE_MS,
+      deadlineMs: runtime.monotonicMs() + PROPOSE_MS,
       forward: 'never',
       frees: true,
       forwarded: true,

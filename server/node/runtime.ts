@@ -4,7 +4,7 @@
  */
 export interface Runtime {
   /** Monotonic milliseconds, comparable between the threads of this process. */
-  nowMs(): number;
+  monotonicMs(): number;
   /** Wall clock in milliseconds since 1970. Only stamps depend on it (rule T1). */
   wallMs(): number;
   /** Returns a uniform random number in `[0, 1)`. */

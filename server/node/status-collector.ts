@@ -62,14 +62,14 @@ export class StatusCollector {
   /** Called at every tick of the node. */
   tick(): void {
     const { runtime } = this.#options;
-    if (runtime.nowMs() < this.#nextSampleMs) return;
-    this.#nextSampleMs = runtime.nowMs() + STALL_SAMPLE_MS;
-    this.#stalls.sample(this.#replicas(), runtime.nowMs());
+    if (runtime.monotonicMs() < this.#nextSampleMs) return;
+    this.#nextSampleMs = runtime.monotonicMs() + STALL_SAMPLE_MS;
+    this.#stalls.sample(this.#replicas(), runtime.monotonicMs());
   }
 
   /** Describes committed entries that this node has stopped applying; null if it makes progress. */
   applyStall(): string | null {
-    return this.#stalls.applyStall(this.#replicas(), this.#options.runtime.nowMs())?.detail ?? null;
+    return this.#stalls.applyStall(this.#replicas(), this.#options.runtime.monotonicMs())?.detail ?? null;
   }
 
   #replicas(): readonly ReplicaReport[] {
@@ -77,7 +77,7 @@ export class StatusCollector {
   }
 
   collect(): Promise<ClusterStatus> {
-    const now = this.#options.runtime.nowMs();
+    const now = this.#options.runtime.monotonicMs();
     if (this.#shared !== null && now - this.#shared.atMs < SHARE_MS) return this.#shared.status;
     this.#shared = { atMs: now, status: this.#collect() };
     return this.#shared.status;
@@ -95,7 +95,7 @@ export class StatusCollector {
         .filter(({ name }) => name !== self)
         .map(async ({ name }) => {
           const report = await this.#ask(name, askMs);
-          const now = runtime.nowMs();
+          const now = runtime.monotonicMs();
           if (report !== null) this.#last.set(name, { report, atMs: now });
           const last = this.#last.get(name);
           const { lastHeardMs: heard = null, refused = null } = transport.state(name) ?? {};
@@ -148,7 +148,7 @@ export class StatusCollector {
         url,
         version,
         ...(this.#build === null ? {} : { build: this.#build }),
-        uptimeMs: Math.round(runtime.nowMs() - startedMs),
+        uptimeMs: Math.round(runtime.monotonicMs() - startedMs),
         dataBytes: disk.dataBytes,
         diskFreeBytes: disk.freeBytes,
         ...(encryption === undefined ? {} : { encryption }),
@@ -159,7 +159,7 @@ export class StatusCollector {
       replicas,
       reasons: [
         ...this.#options.reasons(),
-        ...this.#stalls.reasons(self, replicas, runtime.nowMs()),
+        ...this.#stalls.reasons(self, replicas, runtime.monotonicMs()),
         ...encryptionReasons(self, encryption, state),
       ],
     };

@@ -11,7 +11,7 @@ test('ticks at even intervals, tells after a stall how many were due, and ends',
   const ticked: (readonly [ticks: number, lateMs: number])[] = [];
   const stop = new AbortController();
   runTicks(
-    { runtime: { nowMs: () => nowMs, after }, tickMs: 100, signal: stop.signal },
+    { runtime: { monotonicMs: () => nowMs, after }, tickIntervalMs: 100, signal: stop.signal },
     (ticks, lateMs) => void ticked.push([ticks, lateMs]),
   );
   const runNext = (lateMs: number): void => {

@@ -52,7 +52,7 @@ export class ConsensusNode implements NodeServices {
     this.#options = options;
     this.#clock = new NodeClock(options.clockStore, () => this.wallMs());
     this.#identity = new IdentityManager(options.identities);
-    this.#startedMs = options.runtime.nowMs();
+    this.#startedMs = options.runtime.monotonicMs();
     this.#transport = options.createTransport(this.#handlers());
   }
 
@@ -157,7 +157,7 @@ export class ConsensusNode implements NodeServices {
     serving.host.keepPeers();
     this.#transport.reconnect();
     options.observer.published(DEFAULT_GROUP);
-    runTicks({ runtime: options.runtime, tickMs: options.timing.tickMs, signal: this.#stop.signal }, (ticks, lateMs) => {
+    runTicks({ runtime: options.runtime, tickIntervalMs: options.timing.tickIntervalMs, signal: this.#stop.signal }, (ticks, lateMs) => {
       this.#lateness.add(lateMs);
       serving.tick(ticks);
     });

@@ -73,7 +73,7 @@ export class Serving {
     const parts = { ...options, self: options.name, host: this.host };
     this.comparisons = comparing === undefined ? null : new Comparisons({ ...parts, ...comparing });
     const status: StatusCollector['collect'] = () => this.status.collect();
-    const electionTimeoutMs = timing.electionTicks * timing.tickMs;
+    const electionTimeoutMs = timing.electionTicks * timing.tickIntervalMs;
     this.#spread = new LeaderSpread({ ...parts, mainGroup: DEFAULT_GROUP, status });
     this.#handover = new StorageHandover({ ...parts, isFull: () => disk().full, status, electionTimeoutMs });
     this.#addresses = new MemberAddresses(parts);

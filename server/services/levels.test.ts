@@ -12,7 +12,7 @@ function young(versions: readonly (string | null)[], last: number): LevelSources
   let applied = 0;
   return {
     version: '2.0.0',
-    sources: { tickMs: () => now },
+    sources: { monotonicMs: () => now },
     tick: () => now,
     engine: {
       view: () => ({ level: applied < 3 ? 1 : 3, appliedIndex: applied }),

@@ -11,7 +11,7 @@ export interface LevelSources {
     status(): Promise<{ readonly nodes: readonly { readonly version: string | null }[] }>;
     waitApplied(group: string, index: number, options: WaitOptions): Promise<WaitOutcome>;
   };
-  readonly sources: Pick<Sources, 'tickMs'>;
+  readonly sources: Pick<Sources, 'monotonicMs'>;
   /** Version of the program. */
   readonly version: string;
 }
@@ -33,9 +33,9 @@ export async function reachesLevel(
   group: string,
   level: number,
 ): Promise<boolean> {
-  const deadlineMs = sources.tickMs() + (call.consistency.maxWaitMs ?? MAX_WAIT_MS_DEFAULT);
+  const deadlineMs = sources.monotonicMs() + (call.consistency.maxWaitMs ?? MAX_WAIT_MS_DEFAULT);
   for (let view = engine.view(group); view.level < level; view = engine.view(group)) {
-    const timeoutMs = deadlineMs - sources.tickMs();
+    const timeoutMs = deadlineMs - sources.monotonicMs();
     if (timeoutMs <= 0 || (await runsAnother(engine, version))) return false;
     const { kind } = await engine.waitApplied(group, view.appliedIndex + 1, { timeoutMs, signal: call.gone() });
     if (kind !== 'applied') return false;

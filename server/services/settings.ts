@@ -24,16 +24,16 @@ export interface ServiceSettings {
 /** Clocks and randomness. Tests replace them. */
 export interface Sources {
   /** Wall clock, milliseconds. */
-  readonly nowMs: () => number;
+  readonly wallMs: () => number;
   /** Monotonic clock, milliseconds. */
-  readonly tickMs: () => number;
+  readonly monotonicMs: () => number;
   readonly randomBytes: (count: number) => Uint8Array;
 }
 
 const pool = new RandomPool();
 
 export const SYSTEM_SOURCES: Sources = {
-  nowMs: () => Date.now(),
-  tickMs: () => performance.now(),
+  wallMs: () => Date.now(),
+  monotonicMs: () => performance.now(),
   randomBytes: (count) => pool.take(count),
 };

@@ -157,8 +157,8 @@ export class SqliteStateMachine implements StateMachine {
     return this.#progress.deletionsIndex > 0;
   }
 
-  expiringKeys(nowMs: number): ExpiringKeys | null {
-    return withNamedErrors('read', () => readExpiringKeys(this.#connection, nowMs));
+  expiringKeys(wallMs: number): ExpiringKeys | null {
+    return withNamedErrors('read', () => readExpiringKeys(this.#connection, wallMs));
   }
 
   registry(): Registry | null {

@@ -329,7 +329,7 @@ export interface StateMachine {
   /** Whether deletions of namespaces are unfinished, so that `sweep-deletions` has work. */
   isSweeping(): boolean;
   /** API keys that are in use and expire soon after a wall time; null if there are none. */
-  expiringKeys(nowMs: number): ExpiringKeys | null;
+  expiringKeys(wallMs: number): ExpiringKeys | null;
   /** The applied registry; null if it has never changed, and in every group but `default`. The object stays the same until it changes. */
   registry(): Registry | null;
   /**

@@ -59,7 +59,9 @@ function* clocksAndChance(subject: Subject): Iterable<Violation> {
 }
 
 function* undocumentedModules({ tree, graph }: Subject): Iterable<Violation> {
-  const modules = new Set([...graph.files.keys()].map((path) => /^(?:server\/(?:libraries\/)?|testing\/)[^/]+(?=\/)/.exec(path)?.[0] ?? ''));
+  const modules = new Set(
+    [...graph.files.keys()].map((path) => /^(?:server\/(?:libraries\/)?|testing\/)[^/]+(?=\/)/.exec(path)?.[0] ?? ''),
+  );
   for (const path of modules) {
     if (path === '' || tree.has(`${path}/README.md`) || tree.get(ARCHITECTURE)?.includes(path) === true) continue;
     yield { path, line: 0, what: `has no README.md and is not named in ${ARCHITECTURE}.` };

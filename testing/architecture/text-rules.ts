@@ -53,7 +53,8 @@ const CITATION = /(?:\((?:rules? )?|\brules? )([A-Z]\d{1,2}(?:(?:, | and )[A-Z]\
 function* rulesWithoutText({ tree }: Subject): Iterable<Violation> {
   const rows = new Set<string>();
   for (const [path, text] of tree)
-    if (/^(?:server|testing)\/.*README\.md$/.test(path)) for (const [, number = ''] of text.matchAll(/^\| ([A-Z]\d{1,2}) \|/gm)) rows.add(number);
+    if (/^(?:server|testing)\/.*README\.md$/.test(path))
+      for (const [, number = ''] of text.matchAll(/^\| ([A-Z]\d{1,2}) \|/gm)) rows.add(number);
   for (const [path, text] of tree) {
     if (!/^(?:server|testing|e2e)\/.*\.ts$/.test(path) || path.startsWith('testing/architecture/')) continue;
     for (const [at, line] of text.split('\n').entries()) {

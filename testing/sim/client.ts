@@ -171,7 +171,7 @@ export class Client {
     node.run(() =>
       host.propose(this.#context.group, {
         bytes: encodeCommand(command),
-        deadlineMs: node.nowMs() + deadlineMs,
+        deadlineMs: node.monotonicMs() + deadlineMs,
         forward: 'always',
         frees: false,
         forwarded: false,
@@ -259,7 +259,7 @@ export class Client {
     const cancel = scheduler.after(this.#context.style.patienceMs, null, give);
     node.run(() =>
       host.readIndex(this.#context.group, {
-        deadlineMs: node.nowMs() + 0.8 * this.#context.style.patienceMs,
+        deadlineMs: node.monotonicMs() + 0.8 * this.#context.style.patienceMs,
         settle: (outcome) => {
           if (ended) return;
           if (outcome.kind !== 'ok') return give();

@@ -137,7 +137,7 @@ export function drawProfile(random: Random, overrides: ProfileOverrides = {}): P
     kind: moves || (overrides.kind ?? drawn) === 'sqlite' ? SQLITE : REFERENCE,
     // The clients of moves know the id of the cluster beforehand.
     forming: random.chance(0.1) && !moves,
-    timing: { electionTicks: 6 + random.int(5), heartbeatTicks: 1, tickMs: 25 },
+    timing: { electionTicks: 6 + random.int(5), heartbeatTicks: 1, tickIntervalMs: 25 },
     limits: random.chance(0.5) ? CORE_LIMITS : narrowLimits(random),
     checkpoints: {
       walBytes: 1000 * (4 + random.int(40)),

@@ -178,8 +178,8 @@ export class SimNode {
   }
 
   /** Monotonic, as the process sees it. */
-  nowMs(): number {
-    return this.#process?.runtime.nowMs() ?? 0;
+  monotonicMs(): number {
+    return this.#process?.runtime.monotonicMs() ?? 0;
   }
 
   // ------------------------------------------------------------------------------------------------- lives
@@ -208,7 +208,7 @@ export class SimNode {
           network,
           handlers,
           lifeline,
-          nowMs: () => runtime.nowMs(),
+          monotonicMs: () => runtime.monotonicMs(),
           onSent: (group, message) => watcher.sent(this, group, message),
         });
         return box.transport;
@@ -307,7 +307,7 @@ export class SimNode {
     const random = this.#random;
     const [offsetMs, drift] = [random.between(0, 1e6), random.between(0.99, 1.01)];
     return {
-      nowMs: () => offsetMs + scheduler.nowMs * drift,
+      monotonicMs: () => offsetMs + scheduler.nowMs * drift,
       wallMs: () => WALL_START_MS + scheduler.nowMs + this.wallSkewMs,
       random: () => random.next(),
       // Other input may come first at times, so that nothing relies on it.

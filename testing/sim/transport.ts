@@ -34,7 +34,7 @@ export interface SimTransportOptions {
   readonly network: SimNetwork;
   readonly handlers: PeerHandlers;
   readonly lifeline: Lifeline;
-  readonly nowMs: () => number;
+  readonly monotonicMs: () => number;
   /** Sees every Raft message as it leaves. */
   readonly onSent: (group: string, message: Message) => void;
 }
@@ -207,7 +207,7 @@ export class SimTransport implements PeerTransport {
   }
 
   heard(name: string): void {
-    if (!this.lifeline.paused) this.#see(name).lastHeardMs = this.#options.nowMs();
+    if (!this.lifeline.paused) this.#see(name).lastHeardMs = this.#options.monotonicMs();
   }
 
   #see(name: string): Seen {

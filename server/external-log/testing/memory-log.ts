@@ -32,11 +32,11 @@ export class MemoryLog implements ExternalLog {
   /** State of `#beside` when each record was appended. */
   #before: readonly Beside[] = [];
   readonly #cards = new Map<string, { readonly card: NodeDescriptor; readonly atMs: number }>();
-  readonly #nowMs: () => number;
+  readonly #monotonicMs: () => number;
   readonly #epoch: number;
 
-  constructor(nowMs: () => number, epoch = 0) {
-    this.#nowMs = nowMs;
+  constructor(monotonicMs: () => number, epoch = 0) {
+    this.#monotonicMs = monotonicMs;
     this.#epoch = epoch;
   }
 
@@ -45,7 +45,7 @@ export class MemoryLog implements ExternalLog {
    * after the first missing record.
    */
   copy(missing: number): MemoryLog {
-    const copy = new MemoryLog(this.#nowMs, this.#epoch + 1);
+    const copy = new MemoryLog(this.#monotonicMs, this.#epoch + 1);
     const kept = Math.max(1, this.#records.length - missing);
     copy.#identity = this.#identity;
     copy.#records = this.#records.slice(0, kept);
@@ -125,13 +125,13 @@ export class MemoryLog implements ExternalLog {
     for (let part = 0; part < card.parts; part += 1) if (!parts.has(`${card.id} ${part}`)) return false;
     const [record] = await this.read(card.position.index, 1);
     if (record === undefined || record.first > card.position.index || record.term !== card.position.term) return false;
-    const sorted = [...snapshots, { card, atMs: this.#nowMs() }].toSorted((a, b) => a.card.position.index - b.card.position.index);
+    const sorted = [...snapshots, { card, atMs: this.#monotonicMs() }].toSorted((a, b) => a.card.position.index - b.card.position.index);
     this.#beside = { ...this.#beside, snapshots: sorted };
     return true;
   }
 
   async snapshots(): Promise<readonly SnapshotSeen[]> {
-    return this.#beside.snapshots.map(({ card, atMs }) => ({ ...card, ageMs: this.#nowMs() - atMs }));
+    return this.#beside.snapshots.map(({ card, atMs }) => ({ ...card, ageMs: this.#monotonicMs() - atMs }));
   }
 
   async dropSnapshot(id: string): Promise<void> {
@@ -149,13 +149,13 @@ export class MemoryLog implements ExternalLog {
   }
 
   async announce(card: NodeDescriptor): Promise<void> {
-    this.#cards.set(card.name, { card, atMs: this.#nowMs() });
+    this.#cards.set(card.name, { card, atMs: this.#monotonicMs() });
   }
 
   async nodes(): Promise<readonly NodeSeen[]> {
     return [...this.#cards.keys()].toSorted().map((name) => {
       const { card, atMs } = must(this.#cards.get(name), 'a card has its name');
-      return { ...card, ageMs: this.#nowMs() - atMs };
+      return { ...card, ageMs: this.#monotonicMs() - atMs };
     });
   }
 

@@ -31,7 +31,7 @@ export async function startBackup(services: Services, call: Call, signal: AbortS
   } as const;
   // Applied indexes never fall, so the copies hold at least what the following reads have seen.
   const asked: Call = { ...call, consistency };
-  await places.ready(tokenOfRead(asked), asked, waits.nowMs() + maxWaitOf(asked));
+  await places.ready(tokenOfRead(asked), asked, waits.monotonicMs() + maxWaitOf(asked));
   const seen = async (group: string): Promise<ReadResult<unknown>> =>
     replicas
       .read(places.ofGroup(group, tokenOfRead(asked)), { type: 'keyById', id: call.principal.keyId }, asked)

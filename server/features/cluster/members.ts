@@ -86,7 +86,7 @@ async function changed(services: Services, call: WriteCall, change: MemberChange
   await requireStillAuthorized(services, call);
   const { keyId, name } = call.principal;
   const by = { actor: { keyId, name }, requestId: call.requestId };
-  const outcome = await engine.changeMembers(change, by, { timeoutMs: Math.max(1, deadlineMs - sources.tickMs()) });
+  const outcome = await engine.changeMembers(change, by, { timeoutMs: Math.max(1, deadlineMs - sources.monotonicMs()) });
   switch (outcome.kind) {
     case 'done':
       return outcome;
@@ -119,12 +119,12 @@ export interface JoinTools {
  */
 export function answerJoin(services: Services, tools: JoinTools, body: JoinRequest, address: string): JoinAnswer {
   const { engine, sources } = services;
-  const nowMs = sources.nowMs();
-  const waitMs = tools.limit.waitMs(address, nowMs);
+  const wallMs = sources.wallMs();
+  const waitMs = tools.limit.waitMs(address, wallMs);
   if (waitMs > 0) throw new ServiceError('rate-limited', 'too many wrong proofs: wait before the next one', { retryAfterMs: waitMs });
   const key = tools.joinKeys.find((one) => isProof(body.proof, questionProof(one, body)));
   if (key === undefined) {
-    tools.limit.failed(address, nowMs);
+    tools.limit.failed(address, wallMs);
     throw new ServiceError(
       'wrong-cluster-secret',
       `${body.id} does not know the secret of this cluster: give it the cluster-secret of the other nodes`,

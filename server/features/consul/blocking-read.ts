@@ -36,7 +36,7 @@ export async function blockingRead(
   reader: Pick<Polling, 'has'>,
 ): Promise<ReadResult<readonly PathFound[]>> {
   const { sources, map } = services;
-  const deadlineMs = sources.tickMs() + waitMs + waitMs * SPREAD * Math.random();
+  const deadlineMs = sources.monotonicMs() + waitMs + waitMs * SPREAD * Math.random();
   const subject = question.kind === 'entry' ? { path: question.path, isPrefix: false } : { path: question.prefix, isPrefix: true };
   const wait = await waits.begin([subject]);
   const ends = services.waits.signal(call.gone());
@@ -49,13 +49,13 @@ export async function blockingRead(
     if (seen > index || (seen < index && mode === 'linearizable')) return read;
     if (seen < index) return news(true);
     reader.has(stateOf(read));
-    return sources.tickMs() >= deadlineMs ? read : null;
+    return sources.monotonicMs() >= deadlineMs ? read : null;
   };
   try {
     for (;;) {
       const read = await news(false);
       if (read !== null) return read;
-      await wait.next(Math.max(0, deadlineMs - sources.tickMs()), ends.signal);
+      await wait.next(Math.max(0, deadlineMs - sources.monotonicMs()), ends.signal);
       services.waits.throwIfEnded(call.gone());
     }
   } finally {

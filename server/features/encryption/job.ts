@@ -61,7 +61,7 @@ export class EncryptionJob {
 
   /** A leader that lacks a key cannot drive rewrites, rollouts or automatic publications, so a node that has all keys takes over. */
   async #handOver(state: EncryptionState): Promise<void> {
-    if (this.#ports.nowMs() < this.#nextHandoverMs) return;
+    if (this.#ports.monotonicMs() < this.#nextHandoverMs) return;
     const { cluster, nodes, groups } = await this.#engine.status();
     const replicas = groups.find(({ id }) => id === DEFAULT_GROUP)?.members ?? [];
     const heir = nodes.find(
@@ -72,7 +72,7 @@ export class EncryptionJob {
         missingKeyIds(state, node.encryption?.keyIds ?? []).length === 0,
     );
     if (heir !== undefined) await this.#engine.transferLeadership(DEFAULT_GROUP, heir.id, { timeoutMs: HANDOVER_MS });
-    this.#nextHandoverMs = this.#ports.nowMs() + HANDOVER_MS;
+    this.#nextHandoverMs = this.#ports.monotonicMs() + HANDOVER_MS;
   }
 
   async #purge(purges: AnswerOf<'purges'>, groups: readonly string[]): Promise<void> {
@@ -99,7 +99,7 @@ export class EncryptionJob {
       if (told.kind !== 'applied') return false;
       ({ index } = told.applied.position);
     }
-    for (const untilMs = ports.nowMs() + ROUND_MS; ports.leads() && ports.nowMs() < untilMs;) {
+    for (const untilMs = ports.monotonicMs() + ROUND_MS; ports.leads() && ports.monotonicMs() < untilMs;) {
       const page = (await ports.read(group, { type: 'rewritePage' }, index))?.data;
       if (page === null) return true;
       // After a newer activation, the groups before this one have to be rewritten again first.

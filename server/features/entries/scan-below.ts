@@ -48,7 +48,7 @@ export async function scanBelow(
       const prefix = keyPrefixBelow(path, namespace) ?? '';
       let cursor: string | null = null;
       do {
-        if (services.sources.tickMs() > deadlineMs) return false;
+        if (services.sources.monotonicMs() > deadlineMs) return false;
         const page: Awaited<ReturnType<typeof listEntries>> | null = await listEntries(services, call, {
           namespace,
           prefix,

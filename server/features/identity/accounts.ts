@@ -34,7 +34,7 @@ import { grantsOfUser, grantsOfUserAt, localUserId, requireLocalUsers, stateOf }
 function describeUser(services: Services, row: LocalUserRow): LocalUser {
   const { person: id, username, name } = row;
   const [groups, grants] = [JSON.parse(row.groups) as string[], grantsOfUser(services, row).map(copyOf)];
-  return { id, username, name, groups, state: stateOf(row, services.sources.nowMs()), grants };
+  return { id, username, name, groups, state: stateOf(row, services.sources.wallMs()), grants };
 }
 
 async function readUser({ reads }: Services, call: Call, username: string): Promise<LocalUserRow | null> {

@@ -83,7 +83,7 @@ export async function makeKey(
 ): Promise<WriteResult<CreateKeyAnswer>> {
   const { sources } = services;
   const expiresAtMs = typeof body.expiresAt === 'string' ? Date.parse(body.expiresAt) : null;
-  if (expiresAtMs !== null && expiresAtMs <= sources.nowMs()) {
+  if (expiresAtMs !== null && expiresAtMs <= sources.wallMs()) {
     throw new ServiceError('invalid-body', 'the key would have expired already', {
       errors: [{ pointer: '/expiresAt', detail: 'it must lie in the future' }],
     });

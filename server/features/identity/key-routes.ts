@@ -154,8 +154,8 @@ export const keyRoutes = [
       // A session must not renew itself.
       if (principal.via !== 'bearer' || actorKind(principal.keyId) !== 'key')
         throw new ServiceError('forbidden', 'a sign-in link needs an API key in the request');
-      const { nowMs, randomBytes } = api.services.sources;
-      const { token, expiresAtMs } = api.sessions.links.issue(principal, nowMs(), randomBytes);
+      const { wallMs, randomBytes } = api.services.sources;
+      const { token, expiresAtMs } = api.sessions.links.issue(principal, wallMs(), randomBytes);
       const link = { url: `${api.settings.advertiseUrl}/sign-in#link=${token}`, expiresAt: timeOf(expiresAtMs) };
       return plainAnswer(link, 201, { 'cache-control': 'private, no-store' });
     },

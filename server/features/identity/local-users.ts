@@ -17,9 +17,9 @@ export function requireLocalUsers({ accessRules }: Services): void {
   if (!accessRules.localUsers) throw new ServiceError('forbidden', 'local users are disabled: set local-users to true on every node');
 }
 
-export function stateOf({ invitedMs }: LocalUserRow, nowMs: number): LocalUser['state'] {
+export function stateOf({ invitedMs }: LocalUserRow, wallMs: number): LocalUser['state'] {
   if (invitedMs === null) return 'active';
-  return nowMs < invitedMs + INVITATION_MS ? 'invited' : 'invitation-expired';
+  return wallMs < invitedMs + INVITATION_MS ? 'invited' : 'invitation-expired';
 }
 
 type Member = Pick<LocalUserRow, 'username' | 'groups'>;

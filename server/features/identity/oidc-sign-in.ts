@@ -81,7 +81,7 @@ export async function beginSignIn(
   const draw = (): string => Buffer.from(sources.randomBytes(32)).toString('base64url');
   const secrets = { state: draw(), nonce: draw(), verifier: draw() };
   const location = await spoken(async () => providerOf(tools).begin(input.redirectUrl, secrets, input.switchAccount));
-  const flow: Flow = { ...secrets, returnTo: input.returnTo, endsAtMs: sources.nowMs() + FLOW_MS };
+  const flow: Flow = { ...secrets, returnTo: input.returnTo, endsAtMs: sources.wallMs() + FLOW_MS };
   const name = `${FLOW_PREFIX}${secrets.state}`;
   const value = tools.sealer.sealText(name, JSON.stringify(flow));
   const old = [...input.flows]
@@ -133,7 +133,7 @@ export async function finishSignIn(
   const flowName = `${FLOW_PREFIX}${state}`;
   const flow = openFlow(tools, flowName, input.flows.get(flowName));
   const clusterId = clusterIdOf(services);
-  if (flow === null || flow.endsAtMs < services.sources.nowMs() || clusterId === null)
+  if (flow === null || flow.endsAtMs < services.sources.wallMs() || clusterId === null)
     throw new ServiceError('unauthenticated', 'this sign-in has expired, or was started in another browser: start again');
   const vouched = await spoken(async () => providerOf(tools).finish(input.callback, flow));
   const { issuer, subject, claims } = vouched;
@@ -185,7 +185,7 @@ export function sessionCookie(
   { id, signedInIndex }: Omit<PersonRow, 'claims'>,
 ): CookieChange {
   const name = sessionCookieName(clusterIdOf(services) ?? '');
-  const value = sealer.seal(name, { keyId: id, expiresAtMs: services.sources.nowMs() + sessionMs, signedInIndex });
+  const value = sealer.seal(name, { keyId: id, expiresAtMs: services.sources.wallMs() + sessionMs, signedInIndex });
   return { name, value, maxAgeSeconds: Math.floor(sessionMs / 1000) };
 }
 

@@ -34,7 +34,7 @@ function keysOf({ engine, sources }: Services, issuers: Set<string>, name: strin
   return engine
     .read(CLUSTER_GROUP, { type: 'keys', rowsMax: creators.size, after: null })
     .data.rows.filter((key) => key.person === null && key.revokedAt === null)
-    .filter(({ expiresAt }) => expiresAt === null || Date.parse(expiresAt) > sources.nowMs())
+    .filter(({ expiresAt }) => expiresAt === null || Date.parse(expiresAt) > sources.wallMs())
     .filter(({ id, createdBy }) => issuers.has(id) || (creators.get(id) === null && createdBy === name))
     .toSorted((a, b) => a.createdAt.localeCompare(b.createdAt))
     .map((key) => {
@@ -53,7 +53,7 @@ function keysOf({ engine, sources }: Services, issuers: Set<string>, name: strin
 function invitationsOf({ engine, sources }: Services, issuers: ReadonlySet<string>): Leftover[] {
   return engine
     .read(CLUSTER_GROUP, { type: 'localUsers' })
-    .data.filter((user) => stateOf(user, sources.nowMs()) === 'invited' && (user.invitedBy === null || issuers.has(user.invitedBy)))
+    .data.filter((user) => stateOf(user, sources.wallMs()) === 'invited' && (user.invitedBy === null || issuers.has(user.invitedBy)))
     .map(({ username, invitedBy }) => {
       const text = `pending invitation of ${username}${invitedBy === null ? ', whose sender is not known' : ''}`;
       return { kind: 'invitation', id: username, text, revocable: invitedBy !== null };

@@ -123,7 +123,7 @@ export class PasswordSignIn {
     const grants = await grantsOfUserAt(services, call, user, written.position.index);
     if (grants.length === 0)
       throw new ServiceError('no-access', 'your password was accepted, but no access rule matches your account: ask an administrator');
-    const expiresAtMs = services.sources.nowMs() + tools.sessionMs;
+    const expiresAtMs = services.sources.wallMs() + tools.sessionMs;
     const session = whoAmI(services, { ...principal, grants, ...summaryOf(grants), via: 'cookie', expiresAtMs });
     return { session: { ...session, issuer: LOCAL_ISSUER }, cookie: sessionCookie(services, tools, data.person) };
   }
@@ -131,7 +131,7 @@ export class PasswordSignIn {
   /** Each attempt counts as failed until it turns out otherwise, so that parallel guesses cannot pass the limits. */
   async #authenticate(call: Call, body: PasswordSignInRequest, address: string): Promise<LocalUserRow | null> {
     const person = localUserId(body.username.trim().toLowerCase());
-    const nowMs = this.#services.sources.tickMs();
+    const nowMs = this.#services.sources.monotonicMs();
     const limits = [
       [this.#byAddress, address],
       [this.#byAccount, person],
@@ -152,10 +152,10 @@ export class PasswordSignIn {
     const { reads, sources } = this.#services;
     const { data: user } = await reads.ofCluster({ type: 'localUser', person }, linearizable(call));
     const stored =
-      user !== null && stateOf(user, sources.nowMs()) === (invitation === undefined ? 'active' : 'invited') ? user.secretHash : null;
+      user !== null && stateOf(user, sources.wallMs()) === (invitation === undefined ? 'active' : 'invited') ? user.secretHash : null;
     if (invitation !== undefined) return sameHash(stored ?? '', hashSecret(invitation)) ? user : null;
     const delays = user === null ? this.#strangers : this.#delays;
-    const waitMs = delays.attempt(person, user?.secretIndex ?? 0, sources.tickMs());
+    const waitMs = delays.attempt(person, user?.secretIndex ?? 0, sources.monotonicMs());
     if (waitMs > 0) throw tooMany(waitMs);
     if (!(await this.#passwords.verify(password, stored))) return null;
     delays.succeeded(person);

@@ -30,7 +30,7 @@ beforeAll(async () => {
     label: '',
     caFile: null,
   };
-  const sources = { ...SYSTEM_SOURCES, nowMs: () => Date.now() + laterMs, tickMs: () => performance.now() + laterMs };
+  const sources = { ...SYSTEM_SOURCES, wallMs: () => Date.now() + laterMs, monotonicMs: () => performance.now() + laterMs };
   const allowedOrigins = ports.map((port) => `http://127.0.0.1:${port}`);
   apis = startTestApis({ nodes: ['n1', 'n2'], settings: { oidc, allowedOrigins }, sources, logged: (line) => logged.push(line) });
   apis.cluster.raiseLevel();

@@ -21,11 +21,11 @@ export async function recoverKey(
   { body, address }: { readonly body: RecoverKeyRequest; readonly address: string },
 ): Promise<WriteResult<RecoverKeyAnswer>> {
   const { sources } = services;
-  const waitMs = tools.limit.waitMs(address, sources.nowMs());
+  const waitMs = tools.limit.waitMs(address, sources.wallMs());
   if (waitMs > 0) throw new ServiceError('rate-limited', 'too many wrong proofs: wait before the next one', { retryAfterMs: waitMs });
   const { name, secretHash, proof } = body;
   if (!tools.joinKeys.some((key) => isProof(proof, recoveryProof(key, body)))) {
-    tools.limit.failed(address, sources.nowMs());
+    tools.limit.failed(address, sources.wallMs());
     throw new ServiceError('wrong-cluster-secret', 'this was not made with the secret of this cluster');
   }
   const id = mintKeyId(sources.randomBytes);

@@ -72,13 +72,13 @@ export interface SignedIn {
 export async function signIn(services: Services, tools: SessionTools, secret: string, request: LateRequest): Promise<SignedIn> {
   const { address } = request;
   const { sources } = services;
-  const nowMs = sources.nowMs();
-  const waitMs = tools.limit.waitMs(address, nowMs);
+  const wallMs = sources.wallMs();
+  const waitMs = tools.limit.waitMs(address, wallMs);
   if (waitMs > 0) throw new ServiceError('rate-limited', 'too many failed sign-ins: wait before the next one', { retryAfterMs: waitMs });
   const clusterId = clusterIdOf(services);
   if (clusterId === null) throw new ServiceError('node-not-ready', 'this node is not part of a cluster yet', { retryAfterMs: 1000 });
   requireFreshEnough(services.engine.view(CLUSTER_GROUP), services.staleMsMax);
-  const linked = tools.links.redeem(secret, nowMs);
+  const linked = tools.links.redeem(secret, wallMs);
   const holder = linked === null ? null : services.refresh(linked);
   let found: Settled =
     holder === null
@@ -89,19 +89,19 @@ export async function signIn(services: Services, tools: SessionTools, secret: st
   if (claim?.kind === 'key') found = (await services.lateCredentials.retry(claim, request)) ?? found;
   if (found.kind === 'unseeded') throw new ServiceError('node-not-ready', found.detail, { retryAfterMs: 1000 });
   if (found.kind !== 'known') {
-    tools.limit.failed(address, nowMs);
+    tools.limit.failed(address, wallMs);
     throw new ServiceError('unauthenticated', found.detail);
   }
   if (found.principal.backupOnly === true) throw new ServiceError('forbidden', 'a backup-only key cannot sign in');
   tools.limit.succeeded(address);
   const { principal, applied } = found;
-  const expiresAtMs = Math.min(nowMs + tools.sessionMs, principal.expiresAtMs ?? Infinity);
+  const expiresAtMs = Math.min(wallMs + tools.sessionMs, principal.expiresAtMs ?? Infinity);
   const cookieName = sessionCookieName(clusterId);
   return {
     session: whoAmI(services, { ...principal, via: 'cookie', expiresAtMs }),
     applied,
     cookieName,
     cookieValue: tools.sealer.seal(cookieName, { keyId: keyOf(principal), expiresAtMs }),
-    maxAgeSeconds: Math.floor((expiresAtMs - nowMs) / 1000),
+    maxAgeSeconds: Math.floor((expiresAtMs - wallMs) / 1000),
   };
 }

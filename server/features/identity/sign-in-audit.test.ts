@@ -31,7 +31,7 @@ async function told({ apps: [app] }: TestApis): Promise<unknown> {
 }
 
 test('tells of sign-ins by key within a minute, and counts refusals for ten', async () => {
-  const sources = { ...SYSTEM_SOURCES, tickMs: () => performance.now() + laterMs };
+  const sources = { ...SYSTEM_SOURCES, monotonicMs: () => performance.now() + laterMs };
   const { app, apis } = start({ sources });
   const signIn = async (key: string): Promise<number> => (await ask(app, 'POST', '/api/v1/session', { key })).statusCode;
   expect([await signIn(apis.adminKey), await signIn(apis.adminKey), await signIn('confman_wrong'), await signIn('a-password')]).toEqual([

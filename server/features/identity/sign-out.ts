@@ -19,7 +19,7 @@ export async function signOutPerson(
 ): Promise<{ readonly provider?: string | null }> {
   if (found?.by === undefined || !('signedInIndex' in found.by)) return {};
   const body = { type: 'end-sessions', person: found.keyId, everywhere: false } as const;
-  const deadlineMs = services.sources.tickMs() + TELL_MS_MAX;
+  const deadlineMs = services.sources.monotonicMs() + TELL_MS_MAX;
   try {
     await writeCommand(services, { ...call, principal: found }, { namespace: null, body, frees: true }, deadlineMs);
   } catch {

@@ -59,7 +59,7 @@ const job = (more = {}): Readonly<Record<string, unknown>> => ({
 function startTrusting(more = {}): FastifyInstance {
   const file = join(folder, 'issuers.json');
   writeFileSync(file, JSON.stringify([{ issuer: issuer.url, audience: AUDIENCE, ...more }]));
-  const sources = { ...SYSTEM_SOURCES, nowMs: () => Date.now() + laterMs, tickMs: () => performance.now() + laterMs };
+  const sources = { ...SYSTEM_SOURCES, wallMs: () => Date.now() + laterMs, monotonicMs: () => performance.now() + laterMs };
   const { app, apis } = start({ settings: { trustedIssuersFile: file }, sources, logged: (line) => logged.push(line) });
   apis.cluster.raiseLevel();
   return app;

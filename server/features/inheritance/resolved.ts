@@ -46,7 +46,7 @@ async function resolve({ api, call, params: { namespace }, query, request }: Rou
   requireNamespace(call.principal, 'read', namespace);
   const known = request.headers['if-none-match'];
   const waitMs = longPollMs(request.raw);
-  const deadlineMs = services.waits.nowMs() + waitMs;
+  const deadlineMs = services.waits.monotonicMs() + waitMs;
   const ends = services.waits.signal(call.gone());
   let wait: PathWait | null = null;
   let sources: readonly string[] = [];

@@ -79,7 +79,7 @@ export async function findMatches(services: Services, call: Call, edit: PolicyEd
   const remaining = [...services.rules.restrictions.filter((one) => one.path !== path), { path, patterns: after.restricted ?? [] }];
   const exposed: Tally = { count: 0, items: [] };
   if (patterns.length === 0 && lifted[0]?.patterns.length === 0) return { patterns, exposed, complete: true };
-  const scan = { values: false, limit: PAGE_ENTRIES, deadlineMs: services.sources.tickMs() + SCAN_MS_MAX };
+  const scan = { values: false, limit: PAGE_ENTRIES, deadlineMs: services.sources.monotonicMs() + SCAN_MS_MAX };
   const complete = await scanBelow(services, call, path, scan, (namespace, rows) => {
     for (const { key } of rows) {
       for (const found of patterns) compare(edit, found, { namespace, key });

@@ -48,7 +48,7 @@ export async function readersWithoutReveal({ reads, sources }: Services, call: C
   const accessRules = await reads.ofCluster({ type: 'documents', kind: 'access-rule' }, call);
   return [
     ...keys.data.rows
-      .filter(({ revokedAt, expiresAt }) => revokedAt === null && (expiresAt === null || Date.parse(expiresAt) > sources.nowMs()))
+      .filter(({ revokedAt, expiresAt }) => revokedAt === null && (expiresAt === null || Date.parse(expiresAt) > sources.wallMs()))
       .filter((key) => key.person === null && loses(key))
       .map(({ name }) => `API key ${name}`),
     ...accessRules.data.rows.flatMap(({ name, content }) => {

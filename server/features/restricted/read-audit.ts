@@ -32,21 +32,21 @@ function eventOf({ principal: { keyId, name } }: Call, value: ValueName): Audite
 
 export class ReadAudit implements RevealAudit {
   readonly #engine: Pick<Engine, 'propose' | 'nodeId' | 'view'>;
-  readonly #tickMs: () => number;
+  readonly #monotonicMs: () => number;
   readonly #auditedAtMs = new LRUCache<string, number>({ maxSize: EVENTS_MAX, sizeCalculation: () => 1 });
   readonly #buffer: AuditedRead[] = [];
   readonly #refusals = new RefusalAudit();
 
-  constructor(engine: Pick<Engine, 'propose' | 'nodeId' | 'view'>, tickMs: () => number) {
+  constructor(engine: Pick<Engine, 'propose' | 'nodeId' | 'view'>, monotonicMs: () => number) {
     this.#engine = engine;
-    this.#tickMs = tickMs;
+    this.#monotonicMs = monotonicMs;
   }
 
   /** Buffers the reads of a service. @returns false if they have to be committed first: the caller is a user, or the buffer is full */
   defer(call: Call, values: readonly ValueName[]): boolean {
     if (values.length === 0) return true;
     if (call.principal.via === 'cookie' || call.principal.by !== undefined) return false;
-    const nowMs = this.#tickMs();
+    const nowMs = this.#monotonicMs();
     for (const value of values) {
       const event = eventOf(call, value);
       const id = [event.actor.keyId, event.namespace, event.key, event.revision, event.message].join('\0');
@@ -72,7 +72,7 @@ export class ReadAudit implements RevealAudit {
   }
 
   refuse(call: Call, action: string, namespace: string, key: string): ServiceError {
-    if (this.#refusals.note(call, action, namespace, key, this.#tickMs())) void this.#flushRefusals();
+    if (this.#refusals.note(call, action, namespace, key, this.#monotonicMs())) void this.#flushRefusals();
     return revealRequired(action, namespace, key);
   }
 

@@ -33,7 +33,7 @@ test('a polling client leaves one event per key and hour, and one that invents k
   }
   for (let at = 0; at < 30; at += 1)
     expectProblem(await api.post(`${entry('shop', `password${at}`)}/restore`, { revision: 1 }, inventor), 'reveal-required');
-  ahead.tickMs += 3_600_000;
+  ahead.monotonicMs += 3_600_000;
   await api.get('/api/v1/namespaces/shop/config', poller);
   const events = await refusals(22);
   expect(events.map(({ key }) => key)).toEqual(['password', ...Array.from({ length: 20 }, (_, at) => `password${at}`), 'password']);

@@ -169,7 +169,7 @@ async function verdictOnLeaving(
   row: InstanceRow,
 ): Promise<Verdict> {
   const own = instances.reportOf(namespace, id, instance);
-  const nowMs = sources.tickMs();
+  const nowMs = sources.monotonicMs();
   if (own !== undefined && nowMs - own.atMs <= OVERDUE_MS) return judgeDeparture(row, own, nowMs, true);
   const { reports, missing } = await instances.census(call, { namespace, id, instance });
   return judgeDeparture(row, reports.get(instance), nowMs, missing.length === 0);

@@ -30,7 +30,7 @@ export class HealthMonitor {
 
   /** Starts a check if one is due. @returns the number of consecutive failures; null before the first result */
   poll(): number | null {
-    const nowMs = this.#services.sources.tickMs();
+    const nowMs = this.#services.sources.monotonicMs();
     if (this.#url !== undefined && nowMs >= this.#dueMs) {
       this.#dueMs = nowMs + INTERVAL_MS;
       void this.#check(this.#url);

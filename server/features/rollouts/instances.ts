@@ -142,7 +142,7 @@ export class Instances {
   conditionsOf: (namespace: string) => readonly Condition[] = () => [];
   readonly #engine: Engine;
   readonly #readers: Readers;
-  readonly #tickMs: () => number;
+  readonly #monotonicMs: () => number;
   readonly #streams = new Map<string, Set<Connected>>();
   /** The oldest first. */
   readonly #disconnected = new Set<{ readonly namespace: string; readonly instance: Connected; readonly atMs: number }>();
@@ -151,10 +151,10 @@ export class Instances {
   readonly #reports = new Map<string, { readonly id: string; readonly atMs: number; readonly byInstance: Map<string, Report> }>();
   readonly #excused = new Map<string, { readonly id: string; readonly instances: readonly string[] }>();
 
-  constructor(engine: Engine, readers: Readers, tickMs: () => number) {
+  constructor(engine: Engine, readers: Readers, monotonicMs: () => number) {
     this.#engine = engine;
     this.#readers = readers;
-    this.#tickMs = tickMs;
+    this.#monotonicMs = monotonicMs;
   }
 
   /** @returns a function to call when the stream ends */
@@ -164,21 +164,21 @@ export class Instances {
     return () => {
       if (!streams.delete(instance)) return;
       if (streams.size === 0) this.#streams.delete(namespace);
-      this.#disconnected.add({ namespace, instance, atMs: this.#tickMs() });
+      this.#disconnected.add({ namespace, instance, atMs: this.#monotonicMs() });
       this.#forget();
     };
   }
 
   /** Notes a clean shutdown. The streams of the process may be on another node. */
   stopped(namespaces: readonly string[], process: string): void {
-    for (const namespace of namespaces) this.#stopped.add({ namespace, process, atMs: this.#tickMs() });
+    for (const namespace of namespaces) this.#stopped.add({ namespace, process, atMs: this.#monotonicMs() });
     this.#forget();
   }
 
   #forget(): void {
     // A process reports its shutdown before its streams end, so that is remembered for longer.
-    forget(this.#disconnected, this.#tickMs() - DISCONNECTED_MS);
-    forget(this.#stopped, this.#tickMs() - 2 * DISCONNECTED_MS);
+    forget(this.#disconnected, this.#monotonicMs() - DISCONNECTED_MS);
+    forget(this.#stopped, this.#monotonicMs() - 2 * DISCONNECTED_MS);
   }
 
   /** The last report that this node has taken from an instance. */
@@ -188,7 +188,7 @@ export class Instances {
   }
 
   report(namespace: string, id: string, instance: string, status: LiveStatus, failure?: Failure): void {
-    const atMs = this.#tickMs();
+    const atMs = this.#monotonicMs();
     const before = this.#reports.get(namespace);
     const byInstance = before?.id === id ? before.byInstance : new Map<string, Report>();
     this.#reports.delete(namespace);
@@ -201,7 +201,7 @@ export class Instances {
 
   async census(call: Call, question: Question): Promise<Census> {
     const engine = this.#engine;
-    const askedMs = this.#tickMs();
+    const askedMs = this.#monotonicMs();
     const request = {
       method: CENSUS_METHOD,
       url: '/',
@@ -275,7 +275,7 @@ export class Instances {
 
   #local(question: Question): NodeCensus {
     const { namespace, id, instance } = question;
-    const nowMs = this.#tickMs();
+    const nowMs = this.#monotonicMs();
     const told = (one: string, { status, atMs, failure }: Report): NodeCensus['reports'][number] =>
       failure === undefined ? [one, status, Math.ceil(nowMs - atMs)] : [one, status, Math.ceil(nowMs - atMs), failure];
     if (id !== null && instance !== undefined) {

@@ -62,7 +62,7 @@ export class RolloutJob {
     map.refresh();
     await Promise.all(map.groups.map(async (group) => this.#search(group)));
     // A rollout whose group has no quorum must not delay the others.
-    for (const [namespace, driven] of this.#driven) if (driven.dueMs <= sources.tickMs()) void this.#drive(namespace, driven);
+    for (const [namespace, driven] of this.#driven) if (driven.dueMs <= sources.monotonicMs()) void this.#drive(namespace, driven);
     return this.#driven.size > 0;
   }
 
@@ -77,7 +77,7 @@ export class RolloutJob {
   }
 
   async #drive(namespace: string, driven: Driven): Promise<void> {
-    let dueMs = this.#services.sources.tickMs() + OBSERVE_MS;
+    let dueMs = this.#services.sources.monotonicMs() + OBSERVE_MS;
     driven.dueMs = Infinity;
     try {
       if (await this.#observe(namespace, driven)) dueMs = -Infinity;
@@ -102,12 +102,12 @@ export class RolloutJob {
     }
     const { head } = rollout;
     if (driven.health?.id !== head.id) driven.health = new HealthMonitor(this.#services, head, this.#stopping);
-    const askedMs = sources.tickMs();
+    const askedMs = sources.monotonicMs();
     const before = instances.timers.get(namespace);
     const excused = before?.id === head.id ? [...before.excused] : undefined;
     const census = await instances.census(systemCall(this.#stopping), { namespace, id: head.id, excused });
     // If this process was suspended during the census, its reports are too old to judge by.
-    if (sources.tickMs() - askedMs > REPORT_MS) return false;
+    if (sources.monotonicMs() - askedMs > REPORT_MS) return false;
     const [timers, decision] = decide(instances.timers.get(namespace) ?? null, {
       ...census,
       ...rollout,
@@ -115,8 +115,8 @@ export class RolloutJob {
       healthFailures: driven.health.poll(),
       elsewhere: () => new Set([...instances.timers].flatMap(([other, { active }]) => (other === namespace ? [] : [...active.keys()]))),
       history: historyOf(engine, CLUSTER_GROUP),
-      nowMs: sources.tickMs(),
-      wallMs: sources.nowMs(),
+      nowMs: sources.monotonicMs(),
+      wallMs: sources.wallMs(),
     });
     instances.timers.set(namespace, timers);
     if (decision === null) return false;

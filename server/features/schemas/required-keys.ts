@@ -55,7 +55,7 @@ export async function missingWarnings(services: Services, call: Call, path: stri
       lacking.set(value, namespaces);
     }
   };
-  const scan = { values: false, limit: 1000, deadlineMs: services.sources.tickMs() + SCAN_MS_MAX };
+  const scan = { values: false, limit: 1000, deadlineMs: services.sources.monotonicMs() + SCAN_MS_MAX };
   const complete = await scanBelow(services, call, path, scan, async (namespace, rows) => {
     if (namespace !== open.namespace) {
       close();

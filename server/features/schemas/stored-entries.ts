@@ -65,7 +65,7 @@ export async function checkNamespace(services: Services, call: Call, { namespace
 export async function impactOf(services: Services, call: Call, path: string, policy: PolicyContent): Promise<SchemaImpact> {
   const impact: SchemaImpact = { items: [], count: 0, checked: 0, complete: true };
   if ((policy.schemas ?? []).length === 0) return impact;
-  const deadlineMs = services.sources.tickMs() + IMPACT_MS_MAX;
+  const deadlineMs = services.sources.monotonicMs() + IMPACT_MS_MAX;
   const scope = { values: true, limit: PAGE_ENTRIES_MAX, deadlineMs };
   impact.complete = await scanBelow(services, withRestricted(call, 'compare'), path, scope, async (namespace, rows) => {
     const page = await checkRows(services, namespace, rows, (key) =>

@@ -247,7 +247,7 @@ async function raiseLevel(services: Services, call: WriteCall, deadlineMs: numbe
   const { engine, sources } = services;
   if (!(await requireLevel(services))) return;
   const { keyId, name } = call.principal;
-  const timeoutMs = Math.max(1, deadlineMs - sources.tickMs());
+  const timeoutMs = Math.max(1, deadlineMs - sources.monotonicMs());
   const outcome = await engine.propose(
     CLUSTER_GROUP,
     { actor: { keyId, name }, requestId: call.requestId, idempotency: null, body: { type: 'raise-level', level: SHARDS_LEVEL } },

@@ -35,7 +35,7 @@ const driver = (): ShardJob =>
       },
       read: async (group, query, index) => world.read(group, query, index),
       readLatest: async (group, query) => world.readLatest(group, query),
-      nowMs: () => world.nowMs,
+      monotonicMs: () => world.nowMs,
     },
     onProgress: () => undefined,
     onRetired: () => undefined,

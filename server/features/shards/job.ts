@@ -114,7 +114,7 @@ export class ShardJob {
     for (const move of registry.moves) {
       if (move.phase !== 'announced') continue;
       if (!ports.leads()) return false;
-      const patience = this.#patience.get(move.id) ?? { reachedMs: ports.nowMs(), fencedAtMs: null };
+      const patience = this.#patience.get(move.id) ?? { reachedMs: ports.monotonicMs(), fencedAtMs: null };
       this.#patience.set(move.id, patience);
       try {
         const end = await new MoveAttempt(ports, move, patience, onProgress).advance();
@@ -133,8 +133,8 @@ export class ShardJob {
     const { ports } = this.#options;
     const due = registry.groups.filter(({ id, state }) => state !== 'retired' && this.#tidied.get(id) !== registry.epoch);
     if (due.length === 0) return true;
-    if (ports.nowMs() < this.#nextTidyMs) return false;
-    this.#nextTidyMs = ports.nowMs() + TIDY_EVERY_MS;
+    if (ports.monotonicMs() < this.#nextTidyMs) return false;
+    this.#nextTidyMs = ports.monotonicMs() + TIDY_EVERY_MS;
     let isTidy = true;
     for (const { id } of due) {
       if (!ports.leads()) return false;

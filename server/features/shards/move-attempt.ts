@@ -91,7 +91,7 @@ export class MoveAttempt {
 
   #isOutOfPatience(): boolean {
     const { reachedMs, fencedAtMs } = this.#patience;
-    const nowMs = this.#ports.nowMs();
+    const nowMs = this.#ports.monotonicMs();
     return fencedAtMs === null ? nowMs - reachedMs > PATIENCE_MS : nowMs - fencedAtMs > FENCE_PATIENCE_MS;
   }
 
@@ -107,7 +107,7 @@ export class MoveAttempt {
     // A lifted fence means that the move was called off before its range was fenced.
     if (fence?.state === 'lifted') return this.#callOff();
     if (fence?.state !== 'fenced') throw new Unreached();
-    this.#patience.fencedAtMs ??= this.#ports.nowMs();
+    this.#patience.fencedAtMs ??= this.#ports.monotonicMs();
     this.#tell('fenced');
     for (;;) {
       const page = await this.#copyPage(fence.index);
@@ -150,7 +150,7 @@ export class MoveAttempt {
       return { done, rows: 0, cursor: after };
     }
     const record = await this.#range(to, { type: 'import-rows', move, range, before, after, rows });
-    this.#patience.reachedMs = this.#ports.nowMs();
+    this.#patience.reachedMs = this.#ports.monotonicMs();
     // The group is still dropping rows of an earlier move.
     if (record === null) throw new Unreached();
     this.#taken = record;
@@ -241,7 +241,7 @@ export class MoveAttempt {
       step,
       rows: this.#taken?.rows ?? 0,
       bytes: this.#taken?.bytes ?? 0,
-      fencedMs: fencedAtMs === null ? null : Math.round(this.#ports.nowMs() - fencedAtMs),
+      fencedMs: fencedAtMs === null ? null : Math.round(this.#ports.monotonicMs() - fencedAtMs),
     });
   }
 }

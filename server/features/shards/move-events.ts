@@ -33,7 +33,7 @@ export class MovesFollower {
     // Ranges contain names of namespaces, so callers with a limited scope get no events.
     if (scope !== null) return [];
     const { epoch, moves } = map.registry;
-    const nowMs = sources.tickMs();
+    const nowMs = sources.monotonicMs();
     if (epoch === this.#epoch && (!this.#isOpen || nowMs - this.#askedMs < PROGRESS_MS)) return [];
     this.#askedMs = nowMs;
     const data: MovesEvent = { epoch, moves: await Promise.all(moves.map(async (move) => withProgress(this.#services, this.#call, move))) };

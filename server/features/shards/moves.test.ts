@@ -46,7 +46,7 @@ function portsOf(world: GroupWorld, chance: (below: number) => number, trouble: 
     propose: (group, body) => attempt(() => world.propose(group, body, fate())),
     read: (group, query, index) => attempt(() => (trouble.on && chance(15) === 0 ? null : world.read(group, query, index))),
     readLatest: (group, query) => attempt(() => (trouble.on && chance(15) === 0 ? null : world.readLatest(group, query))),
-    nowMs: () => world.nowMs,
+    monotonicMs: () => world.nowMs,
   };
 }
 

@@ -19,7 +19,7 @@ function requireAllNamespaces(principal: Principal): void {
 
 /** The registry, at least as new as every version that the call demands. */
 async function registryNow({ places, reads, waits }: Services, call: Call): Promise<ReadResult<Registry>> {
-  await places.registryReady(tokenOfRead(call), call, waits.nowMs() + maxWaitOf(call));
+  await places.registryReady(tokenOfRead(call), call, waits.monotonicMs() + maxWaitOf(call));
   return reads.ofCluster({ type: 'registry' }, call);
 }
 

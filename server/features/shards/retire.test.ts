@@ -28,7 +28,7 @@ function portsOf(world: GroupWorld, dies: { at: number }): GroupClient {
     propose: (group, body) => step(() => world.propose(group, body)),
     read: (group, query, index) => step(() => world.read(group, query, index)),
     readLatest: (group, query) => step(() => world.readLatest(group, query)),
-    nowMs: () => world.nowMs,
+    monotonicMs: () => world.nowMs,
   };
 }
 

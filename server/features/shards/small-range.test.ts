@@ -36,7 +36,7 @@ test('a small range is taken out of a large group by few commands, however much 
       propose: async (group, body) => world.propose(group, body),
       read: async (group, query, index) => world.read(group, query, index),
       readLatest: async (group, query) => world.readLatest(group, query),
-      nowMs: () => world.nowMs,
+      monotonicMs: () => world.nowMs,
     },
     onProgress: () => undefined,
     onRetired: () => undefined,

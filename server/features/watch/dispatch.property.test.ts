@@ -68,7 +68,7 @@ class World {
 
   constructor(seed: number) {
     this.#random = new Random(seed);
-    const sources = { ...SYSTEM_SOURCES, tickMs: () => performance.now() + this.#laterMs };
+    const sources = { ...SYSTEM_SOURCES, monotonicMs: () => performance.now() + this.#laterMs };
     this.apis = startTestApis({ nodes: ['n1', 'n2', 'n3'], sources });
     this.apis.cluster.raiseLevel();
     this.#mover = new ShardJob(this.apis.cluster);

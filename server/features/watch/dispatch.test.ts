@@ -24,7 +24,7 @@ async function until(condition: () => boolean): Promise<void> {
 /** Two nodes whose clocks stand still until the test advances them. Writes go to the first, and streams to the second. */
 async function prepared() {
   const clock = { ms: 0 };
-  const sources = { ...SYSTEM_SOURCES, tickMs: () => clock.ms, nowMs: () => Date.now() + clock.ms };
+  const sources = { ...SYSTEM_SOURCES, monotonicMs: () => clock.ms, wallMs: () => Date.now() + clock.ms };
   const { app, apis } = start({ nodes: ['n1', 'n2'], settings: { streamsMax: 1_000 }, sources });
   const [node, engine] = [apis.apps[1]!, apis.cluster.engine('n2')];
   apis.cluster.raiseLevel();

@@ -22,7 +22,7 @@ const valuesOf = (client: StreamClient): readonly unknown[] =>
 /** `far` is in the group `eu`, and `near` in `default`. Writes go to n1, and everything else to n2. */
 async function prepared({ hasReplica = false, runsJobs = false } = {}) {
   const clock = { laterMs: 0 };
-  const sources = { ...SYSTEM_SOURCES, tickMs: () => performance.now() + clock.laterMs };
+  const sources = { ...SYSTEM_SOURCES, monotonicMs: () => performance.now() + clock.laterMs };
   const { app, apis } = start({ nodes: ['n1', 'n2'], sources, runsJobs });
   const [node, engine, mover] = [apis.apps[1]!, apis.cluster.engine('n2'), new ShardJob(apis.cluster)];
   apis.cluster.raiseLevel();

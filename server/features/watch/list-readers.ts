@@ -157,14 +157,14 @@ async function compare(services: Services, call: Call, entry: Latest, readers: r
     key !== undefined && readers.some(({ has }) => has.length > 0 && !covers(has, entry))
       ? (await entryHistory(services, withRestricted(call, 'omit'), { namespace, key, limit: REVISIONS_MAX, cursor: null })).data.items
       : [];
-  const nowMs = services.sources.nowMs();
+  const wallMs = services.sources.wallMs();
   return readers.map((reader): ReaderRow => {
     const { has, told, reports } = reader;
     const state = covers(has, entry) ? 'has' : covers(told, entry) ? 'told' : 'behind';
     const running = state === 'has' ? entry : older.find((revision) => covers(has, revision));
     const first = has.length === 0 ? undefined : reports.find((report) => covers(report.state, running ?? { version: formatToken(has) }));
     const dueMs = Math.max(Date.parse(entry.updatedAt), reports[0]?.atMs ?? Infinity) + STALLED_MS;
-    const stalled = state !== 'has' && nowMs > dueMs;
+    const stalled = state !== 'has' && wallMs > dueMs;
     return { ...toRow(reader), state, revision: running?.revision ?? null, since: timeOrNull(first?.atMs ?? null), stalled };
   });
 }

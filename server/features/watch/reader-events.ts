@@ -27,7 +27,7 @@ export class ReadersFollower {
 
   /** Returns at once: a node that is away must not delay the stream's other events. */
   next(): readonly StreamEvent[] {
-    const nowMs = this.#services.sources.tickMs();
+    const nowMs = this.#services.sources.monotonicMs();
     if (nowMs - this.#askedMs >= READERS_MS) {
       this.#askedMs = nowMs;
       void this.#ask();

@@ -17,7 +17,7 @@ beforeEach(async () => {
   aheadMs = 0;
   apis = startTestApis({
     nodes: ['n1', 'n2', 'n3'],
-    sources: { nowMs: () => Date.now() + aheadMs, tickMs: () => performance.now(), randomBytes },
+    sources: { wallMs: () => Date.now() + aheadMs, monotonicMs: () => performance.now(), randomBytes },
   });
   urls = await apis.listen();
 });

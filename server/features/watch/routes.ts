@@ -88,7 +88,7 @@ export const streamRoutes = [
       const instance =
         id === undefined
           ? undefined
-          : { ...instanceOf(ownerOf(api, context.request, call), id, reader, declared), connectedMs: api.services.sources.nowMs() };
+          : { ...instanceOf(ownerOf(api, context.request, call), id, reader, declared), connectedMs: api.services.sources.wallMs() };
       const input: WatchInput = { ...query, reader, instance, inherits, since: sinceOf(context as never, query.since) };
       return streaming(context as never, async () => startWatch(api.services, api.readers, call, input));
     },

@@ -79,10 +79,10 @@ export async function deliver(
   { id, type, body: content }: Payload,
   signal: AbortSignal,
 ): Promise<Attempt> {
-  const nowMs = sources.nowMs();
-  const seconds = String(Math.floor(nowMs / 1000));
+  const wallMs = sources.wallMs();
+  const seconds = String(Math.floor(wallMs / 1000));
   const body = JSON.stringify(content);
-  const signatures = [secret, ...(previous !== null && nowMs < previous.untilMs ? [previous.secret] : [])].map((one) => {
+  const signatures = [secret, ...(previous !== null && wallMs < previous.untilMs ? [previous.secret] : [])].map((one) => {
     const key = Buffer.from(one.slice(SECRET_PREFIX.length), 'base64');
     return `v1,${createHmac('sha256', key).update(`${id}.${seconds}.${body}`).digest('base64')}`;
   });
@@ -103,7 +103,7 @@ export async function deliver(
     allow: settings.webhookAllow,
     isQueued: true,
   });
-  const sent = { id, type, time: timeOf(nowMs) };
+  const sent = { id, type, time: timeOf(wallMs) };
   if ('error' in result) return { delivery: { ...sent, ok: false, status: null, error: result.error } };
   const { status, retryAfter } = result;
   return { delivery: { ...sent, ok: status >= 200 && status < 300, status, error: null }, retryAfter };

@@ -70,15 +70,17 @@ export function withDelivery(progress: Progress, delivery: WebhookDelivery): Pro
 }
 
 /** The wait that `Retry-After` asks for, as seconds or a date, up to a day; 0 if it is invalid. */
-function requestedWaitMs(retryAfter: string, nowMs: number): number {
+function requestedWaitMs(retryAfter: string, wallMs: number): number {
   // An HTTP date is in GMT, but its asctime form does not say so.
-  const waitMs = /^\d+$/.test(retryAfter) ? 1000 * Number(retryAfter) : Date.parse(retryAfter.replace(/^([A-Z]\D.*\d)$/, '$1 GMT')) - nowMs;
+  const waitMs = /^\d+$/.test(retryAfter)
+    ? 1000 * Number(retryAfter)
+    : Date.parse(retryAfter.replace(/^([A-Z]\D.*\d)$/, '$1 GMT')) - wallMs;
   return Number.isNaN(waitMs) ? 0 : Math.min(DAY_MS, waitMs);
 }
 
-export function afterAttempt(progress: Progress, { delivery, retryAfter = '' }: Attempt, revision: number, nowMs: number): Progress {
-  const { count = 0, sinceMs = nowMs } = failureAt(progress, revision) ?? {};
-  const retryAtMs = nowMs + Math.max(backoffMs(count, BACKOFF_MS.first, BACKOFF_MS.max), requestedWaitMs(retryAfter, nowMs));
+export function afterAttempt(progress: Progress, { delivery, retryAfter = '' }: Attempt, revision: number, wallMs: number): Progress {
+  const { count = 0, sinceMs = wallMs } = failureAt(progress, revision) ?? {};
+  const retryAtMs = wallMs + Math.max(backoffMs(count, BACKOFF_MS.first, BACKOFF_MS.max), requestedWaitMs(retryAfter, wallMs));
   return { ...withDelivery(progress, delivery), failure: delivery.ok ? null : { revision, count: count + 1, sinceMs, retryAtMs } };
 }
 

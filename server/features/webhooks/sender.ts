@@ -63,7 +63,7 @@ export class Sender {
   }
 
   async #record(): Promise<void> {
-    const now = this.#ports.nowMs();
+    const now = this.#ports.monotonicMs();
     if (this.#unrecorded === null || now - this.#recordedMs < RECORD_MS[this.#unrecorded]) return;
     this.#unrecorded = null;
     this.#recordedMs = now;
@@ -81,7 +81,7 @@ export class Sender {
     const { engine, sources } = this.#options.services;
     const { hook, revision } = this.#current;
     const retryAtMs = failureAt(this.#progress, revision)?.retryAtMs ?? 0;
-    return this.#ports.leads() && stateOf(hook, historyOf(engine, CLUSTER_GROUP)) === 'active' && sources.nowMs() >= retryAtMs;
+    return this.#ports.leads() && stateOf(hook, historyOf(engine, CLUSTER_GROUP)) === 'active' && sources.wallMs() >= retryAtMs;
   }
 
   async #run(): Promise<void> {
@@ -164,7 +164,7 @@ export class Sender {
     this.#progress = withDelivery(this.#progress, {
       id,
       type: 'expired',
-      time: timeOf(services.sources.nowMs()),
+      time: timeOf(services.sources.wallMs()),
       ok: false,
       status: null,
       error,
@@ -180,11 +180,11 @@ export class Sender {
     const attempt = await deliver(services, hook, parcel, signal);
     const { status, error } = attempt.delivery;
     if (signal.aborted) return false;
-    const nowMs = services.sources.nowMs();
+    const wallMs = services.sources.wallMs();
     const { namespace, key } = parcel.first.data;
     const span = { group, after: this.#cursor(group) ?? 'start', last: parcel.cursor } as const;
     const delivery = { ...attempt.delivery, namespace: namespace ?? undefined, key: key ?? undefined, span };
-    this.#progress = afterAttempt(this.#progress, { ...attempt, delivery }, revision, nowMs);
+    this.#progress = afterAttempt(this.#progress, { ...attempt, delivery }, revision, wallMs);
     this.#unrecorded = 'delivered';
     const { failure } = this.#progress;
     if (failure === null) {
@@ -193,7 +193,7 @@ export class Sender {
     }
     warn({ webhook: name, status, error }, 'webhook-failed');
     const isGone = status === 410;
-    if (isGone || nowMs - failure.sinceMs >= DAY_MS) {
+    if (isGone || wallMs - failure.sinceMs >= DAY_MS) {
       const write = {
         idempotencyKey: null,
         resource: 'pause-webhook',

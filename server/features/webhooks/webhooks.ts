@@ -182,7 +182,7 @@ export function deleteWebhook(services: Services, call: WriteCall, target: Webho
 export function rotateWebhookSecret(services: Services, call: WriteCall, name: string): Changed {
   return change(services, call, { name, expected: null }, 'secret rotated', (current) => {
     const hook = existing(name, current);
-    return { ...hook, secret: drawSecret(services), previous: { secret: hook.secret, untilMs: services.sources.nowMs() + DAY_MS } };
+    return { ...hook, secret: drawSecret(services), previous: { secret: hook.secret, untilMs: services.sources.wallMs() + DAY_MS } };
   });
 }
 
@@ -200,7 +200,7 @@ export async function testWebhook(services: Services, call: Call, name: string, 
   await requireStillAuthorized(services, call);
   const hook = existing(name, storedOf(services.engine, (await readDocument(services, call, 'webhook', name)).data.document));
   const data = { namespace: null, key: null, actor: call.principal.name, message: name, url: `${origin}/webhooks` };
-  const message = { id: `msg_${drawId(services)}`, type: 'webhook.test', timestamp: timeOf(services.sources.nowMs()), data };
+  const message = { id: `msg_${drawId(services)}`, type: 'webhook.test', timestamp: timeOf(services.sources.wallMs()), data };
   const body = hook.format === 'slack' ? { text: slackLine(message, null) } : message;
   return (await deliver(services, hook, { ...message, body }, call.gone())).delivery;
 }

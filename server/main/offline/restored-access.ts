@@ -10,12 +10,12 @@ export interface RestoredAccess {
 }
 
 /** @param path the state of `default` */
-export function restoredAccess(path: string, nowMs: number): RestoredAccess {
+export function restoredAccess(path: string, wallMs: number): RestoredAccess {
   const reader = SqliteStateReader.open(path);
   try {
     const keys = reader
       .read({ type: 'keys', rowsMax: 2 ** 30, after: null })
-      .data.rows.filter(({ revokedAt, expiresAt }) => revokedAt === null && (expiresAt === null || Date.parse(expiresAt) > nowMs))
+      .data.rows.filter(({ revokedAt, expiresAt }) => revokedAt === null && (expiresAt === null || Date.parse(expiresAt) > wallMs))
       .toSorted((a, b) => Number(b.role === 'admin') - Number(a.role === 'admin'));
     return {
       keys: keys.map(

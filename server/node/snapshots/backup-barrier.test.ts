@@ -8,7 +8,7 @@ type Outcome = Parameters<Parameters<NodeServices['readIndex']>[1]['settle']>[0]
 async function reached(outcome: Outcome, atLeast: number, reachable = Infinity, signal = new AbortController().signal): Promise<number> {
   let [applied, nowMs] = [0, 0];
   const barrier = backupBarrier({ readIndex: (_, { settle }) => settle(outcome) }, () => applied, {
-    nowMs: () => nowMs,
+    monotonicMs: () => nowMs,
     after: (ms, callback) => {
       nowMs += ms;
       applied = Math.min(reachable, applied + 1);

@@ -15,17 +15,17 @@ export type BackupBarrier = (group: string, atLeast: number, signal: AbortSignal
 export function backupBarrier(
   node: Pick<NodeServices, 'readIndex'>,
   applied: (group: string) => number | null,
-  runtime: Pick<Runtime, 'nowMs' | 'after'>,
+  runtime: Pick<Runtime, 'monotonicMs' | 'after'>,
 ): BackupBarrier {
   return async (group, atLeast, signal) => {
     const index = await new Promise<number>((resolve) => {
       node.readIndex(group, {
-        deadlineMs: runtime.nowMs() + READ_INDEX_MS,
+        deadlineMs: runtime.monotonicMs() + READ_INDEX_MS,
         settle: (outcome) => resolve(Math.max(atLeast, outcome.kind === 'ok' ? outcome.index : 0)),
       });
     });
-    const untilMs = runtime.nowMs() + APPLY_MS;
-    while ((applied(group) ?? index) < index && runtime.nowMs() < untilMs && !signal.aborted)
+    const untilMs = runtime.monotonicMs() + APPLY_MS;
+    while ((applied(group) ?? index) < index && runtime.monotonicMs() < untilMs && !signal.aborted)
       await new Promise<void>((resolve) => {
         runtime.after(POLL_MS, resolve);
       });

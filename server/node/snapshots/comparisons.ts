@@ -95,8 +95,8 @@ export class Comparisons {
   /** Called at every tick of the node. */
   tick(): void {
     const { everyMs, host, runtime } = this.#options;
-    if (everyMs === 0 || runtime.nowMs() < this.#nextLookMs) return;
-    this.#nextLookMs = runtime.nowMs() + LOOK_MS;
+    if (everyMs === 0 || runtime.monotonicMs() < this.#nextLookMs) return;
+    this.#nextLookMs = runtime.monotonicMs() + LOOK_MS;
     for (const group of host.groups()) {
       const view = host.view(group);
       if (view.condition !== 'ok') continue;
@@ -107,8 +107,8 @@ export class Comparisons {
       }
       this.#asked.add(group);
       const next = this.#next.get(group) ?? null;
-      if (next === null) this.#next.set(group, runtime.nowMs() + Math.min(SOON_MS, everyMs));
-      else if (runtime.nowMs() >= next && this.#running.size === 0) void this.#lead(group);
+      if (next === null) this.#next.set(group, runtime.monotonicMs() + Math.min(SOON_MS, everyMs));
+      else if (runtime.monotonicMs() >= next && this.#running.size === 0) void this.#lead(group);
     }
   }
 
@@ -122,7 +122,7 @@ export class Comparisons {
   /** Brings the next comparison of a group forward, if this node leads it. @returns false if comparisons are turned off */
   soon(group: string, withinMs: number = SOON_MS): boolean {
     const next = this.#next.get(group) ?? null;
-    const soon = this.#options.runtime.nowMs() + Math.min(withinMs, this.#options.everyMs);
+    const soon = this.#options.runtime.monotonicMs() + Math.min(withinMs, this.#options.everyMs);
     if (next !== null && next > soon) this.#next.set(group, soon);
     return this.#options.everyMs > 0;
   }
@@ -139,7 +139,7 @@ export class Comparisons {
       logger('warn', 'states-not-compared', { group, error: String(error) });
     }
     this.#running.delete(group);
-    if (this.#next.get(group) !== null) this.#next.set(group, runtime.nowMs() + Math.max(everyMs, COST_SHARE * tookMs));
+    if (this.#next.get(group) !== null) this.#next.set(group, runtime.monotonicMs() + Math.max(everyMs, COST_SHARE * tookMs));
   }
 
   /** @returns the time that the longest hash took */
@@ -159,7 +159,7 @@ export class Comparisons {
       this.#end(group);
       return 0;
     }
-    const answers = await this.#reports(group, armed, runtime.nowMs() + HASH_MS_MAX);
+    const answers = await this.#reports(group, armed, runtime.monotonicMs() + HASH_MS_MAX);
     const reports = answers.flatMap(({ report }) => report ?? []);
     const tookMs = Math.max(0, ...answers.map((answer) => answer.tookMs ?? 0));
     const verdict = compareHashes(reports, index, voters);
@@ -179,7 +179,7 @@ export class Comparisons {
     const { runtime } = this.#options;
     const answers = await Promise.all(
       armed.map(async (name) => {
-        while (runtime.nowMs() < deadlineMs) {
+        while (runtime.monotonicMs() < deadlineMs) {
           const answer = await this.#ask(name, { phase: 'hash', group });
           if (answer?.report !== undefined) return answer;
           if (answer === null || answer.state === 'none') return null;
@@ -259,10 +259,10 @@ export class Comparisons {
     const cancel = runtime.after(HASH_MS_MAX, () => this.#endRun(group, run));
     try {
       const position = await run.job.begin().finally(begun);
-      const startedMs = runtime.nowMs();
+      const startedMs = runtime.monotonicMs();
       run.position = position;
       const hash = await run.job.result;
-      run.tookMs = runtime.nowMs() - startedMs;
+      run.tookMs = runtime.monotonicMs() - startedMs;
       run.hash = hash;
     } catch (error) {
       logger('warn', 'state-not-hashed', { group, error: String(error) });

@@ -9,7 +9,7 @@ const request: RelayRequest = { method: 'GET', url: '/', headers: {}, body: null
 function host(): EngineHost {
   return new EngineHost({
     nodeId: 'n1',
-    runtime: { nowMs: () => 0, wallMs: () => 0, random: () => 0, defer: setImmediate, after: () => () => undefined },
+    runtime: { monotonicMs: () => 0, wallMs: () => 0, random: () => 0, defer: setImmediate, after: () => () => undefined },
     lab: false,
     hasOneGroup: false,
     staleAfterMs: 1,

@@ -140,7 +140,7 @@ export class EngineHost {
     const view = this.#options.services.view(group);
     const slot = this.#slot(group);
     const leader = view.leader === null ? -1 : this.#nodes.findIndex(({ node }) => node === view.leader);
-    const contactAtMs = view.contactMs === null ? null : this.#options.runtime.nowMs() - view.contactMs;
+    const contactAtMs = view.contactMs === null ? null : this.#options.runtime.monotonicMs() - view.contactMs;
     const generation = this.#opened.get(group)?.generation ?? 0;
     const { term, commitIndex, appliedIndex, commonIndex, role, condition, level } = view;
     const row = {
@@ -201,7 +201,7 @@ export class EngineHost {
         if (message.after !== null) services.heardClock(message.after);
         return services.propose(message.group, {
           bytes: message.command,
-          deadlineMs: runtime.nowMs() + message.timeoutMs,
+          deadlineMs: runtime.monotonicMs() + message.timeoutMs,
           forward: message.forward,
           frees: message.frees,
           forwarded: false,
@@ -209,7 +209,7 @@ export class EngineHost {
         });
       case 'readIndex':
         return services.readIndex(message.group, {
-          deadlineMs: runtime.nowMs() + message.timeoutMs,
+          deadlineMs: runtime.monotonicMs() + message.timeoutMs,
           settle: (outcome: ReadIndexOutcome) => answer(outcome),
         });
       case 'status':

@@ -64,13 +64,13 @@ export class LeaderSpread {
 
   constructor(options: LeaderSpreadOptions) {
     this.#options = options;
-    this.#quietSinceMs = options.runtime.nowMs();
+    this.#quietSinceMs = options.runtime.monotonicMs();
   }
 
   /** Called at every tick of the node. */
   tick(): void {
     const { host, runtime, mainGroup } = this.#options;
-    const now = runtime.nowMs();
+    const now = runtime.monotonicMs();
     if (now < this.#nextMs) return;
     this.#nextMs = now + LOOK_MS;
     const groups = host.groups();

@@ -43,8 +43,8 @@ export class MemberAddresses {
   /** Called at every tick of the node. */
   tick(): void {
     const { host, runtime } = this.#options;
-    if (runtime.nowMs() < this.#nextMs) return;
-    this.#nextMs = runtime.nowMs() + CHECK_MS;
+    if (runtime.monotonicMs() < this.#nextMs) return;
+    this.#nextMs = runtime.monotonicMs() + CHECK_MS;
     for (const group of host.groups()) {
       const replica = host.leads(group) ? host.replica(group) : null;
       if (replica !== null) for (const member of replica.machine.members()) this.#record(replica, member);
@@ -95,10 +95,10 @@ export class MemberAddresses {
     // Nobody depends on the old address of the only member.
     if (host.members().length === 1) return true;
     const last = this.#probes.get(name);
-    if (last?.address === address && (last.reached === null || runtime.nowMs() - last.atMs < PROBE_MS)) return last.reached;
-    const probe: Probe = { address, atMs: runtime.nowMs(), reached: null };
+    if (last?.address === address && (last.reached === null || runtime.monotonicMs() - last.atMs < PROBE_MS)) return last.reached;
+    const probe: Probe = { address, atMs: runtime.monotonicMs(), reached: null };
     this.#probes.set(name, probe);
-    void transport.probe({ name, address }).then((reached) => Object.assign(probe, { reached, atMs: runtime.nowMs() }));
+    void transport.probe({ name, address }).then((reached) => Object.assign(probe, { reached, atMs: runtime.monotonicMs() }));
     return null;
   }
 }

@@ -33,7 +33,7 @@ export interface MemberChangesOptions {
   readonly pause: (ms: number) => Promise<void>;
   readonly votersMax: number;
   readonly electionTicks: number;
-  readonly tickMs: number;
+  readonly tickIntervalMs: number;
   readonly logger: Logger;
   /** Aborts when the node stops. */
   readonly signal: AbortSignal;
@@ -114,13 +114,13 @@ export class MemberChanges {
     by: ChangeAuthor | null,
     deadlineMs: number,
   ): Promise<GroupChangeOutcome> {
-    const { host, runtime, pause, electionTicks, tickMs } = this.#options;
+    const { host, runtime, pause, electionTicks, tickIntervalMs } = this.#options;
     // It takes a while to know which members are alive: the leader may be new, or a member may just have died.
-    const askedMs = runtime.nowMs();
-    const sureMs = askedMs + 2.5 * electionTicks * tickMs;
+    const askedMs = runtime.monotonicMs();
+    const sureMs = askedMs + 2.5 * electionTicks * tickIntervalMs;
     let waitsFor = 'an earlier change of the members is not complete';
     for (; !this.#options.signal.aborted; await pause(LOOK_MS)) {
-      const now = runtime.nowMs();
+      const now = runtime.monotonicMs();
       const replica = host.replica(group);
       if (replica === null || !replica.serving || replica.raft.role !== 'leader') return { kind: 'not-leader' };
       const late = now >= deadlineMs;
@@ -157,16 +157,16 @@ export class MemberChanges {
         if (host.termAt(replica.group, firstIndex) !== term) return { kind: 'unknown' };
         if (!isJoint(replica.raft.confState)) return { kind: 'done', member, position: { term, index: firstIndex }, repeated: false };
       }
-      if (runtime.nowMs() >= deadlineMs) break;
+      if (runtime.monotonicMs() >= deadlineMs) break;
     }
     return { kind: 'unknown' };
   }
 
   /** @param askedMs monotonic time at which the change was asked for */
   #view(replica: GroupReplica, askedMs: number): MembershipView {
-    const { host, transport, runtime, electionTicks, tickMs } = this.#options;
+    const { host, transport, runtime, electionTicks, tickIntervalMs } = this.#options;
     const { confState, progress } = replica.status();
-    const sinceMs = runtime.nowMs() - electionTicks * tickMs;
+    const sinceMs = runtime.monotonicMs() - electionTicks * tickIntervalMs;
     const alive = (id: PeerId): boolean =>
       progress?.get(id)?.recentActive === true || (this.#seenAlive.get(`${replica.group} ${id}`) ?? -Infinity) > sinceMs;
     return {
@@ -189,7 +189,7 @@ export class MemberChanges {
       const replica = host.replica(group);
       if (replica === null || !replica.serving || replica.raft.role !== 'leader') continue;
       for (const [id, { recentActive }] of replica.raft.progress ?? [])
-        if (recentActive) this.#seenAlive.set(`${group} ${id}`, runtime.nowMs());
+        if (recentActive) this.#seenAlive.set(`${group} ${id}`, runtime.monotonicMs());
       if (this.#ticks % electionTicks === 0) this.#promote(replica);
     }
   }
@@ -199,7 +199,7 @@ export class MemberChanges {
     if (isJoint(replica.raft.confState)) return;
     const { term, commit, confState } = replica.raft;
     const { progress } = replica.status();
-    const view = this.#view(replica, this.#options.runtime.nowMs());
+    const view = this.#view(replica, this.#options.runtime.monotonicMs());
     let busy = this.#asked.has(group);
     const due = replica.machine.members().filter(({ id, replaces }) => confState.learners.includes(id) || replaces !== undefined);
     for (const { id } of due) {

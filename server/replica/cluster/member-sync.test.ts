@@ -49,7 +49,7 @@ test('a change that breaks under its leader is told, and tried again', async () 
       view: () => ({ condition: 'ok', contactMs: 0, commitIndex: 1, appliedIndex: 1 }),
       replica: (group: string) => replica(group === 'default' ? [n1] : [n1, n2]),
     },
-    runtime: { nowMs: () => nowMs },
+    runtime: { monotonicMs: () => nowMs },
     changes: { change: () => outcomes.shift()?.() },
     mainGroup: 'default',
     groups: () => [{ id: 'g1', members: null, first: [], level: 1, removed: false }],

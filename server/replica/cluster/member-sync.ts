@@ -59,7 +59,7 @@ export class MemberSync {
 
   /** Called at every tick of the node. */
   tick(): void {
-    const now = this.#options.runtime.nowMs();
+    const now = this.#options.runtime.monotonicMs();
     if (now < this.#nextMs || this.#busy) return;
     this.#nextMs = now + LOOK_MS;
     const main = this.#membersOfNow();
@@ -92,7 +92,7 @@ export class MemberSync {
     const what = describeChange(change);
     this.#busy = true;
     try {
-      const { kind } = await changes.change(group, change, null, runtime.nowMs() + CHANGE_MS);
+      const { kind } = await changes.change(group, change, null, runtime.monotonicMs() + CHANGE_MS);
       logger(kind === 'done' ? 'info' : 'warn', 'members-followed', { group, change: what, outcome: kind });
     } catch (error) {
       // The group's own turn reports its failures. The difference is looked at again later.

@@ -42,7 +42,7 @@ export class Members {
   constructor(options: MembersOptions) {
     this.#options = options;
     this.#changes = new MemberChanges(options);
-    this.#follower = new MemberSync({ ...options, changes: this.#changes, staleMs: options.electionTicks * options.tickMs });
+    this.#follower = new MemberSync({ ...options, changes: this.#changes, staleMs: options.electionTicks * options.tickIntervalMs });
   }
 
   /** Called at every tick of the node. Promotes learners that have caught up, and lets groups follow the main one. */
@@ -59,7 +59,7 @@ export class Members {
    */
   async change(change: MemberChange, by: ChangeAuthor, timeoutMs: number): Promise<MemberChangeOutcome> {
     const { runtime, drawId, mainGroup, groups } = this.#options;
-    const deadlineMs = runtime.nowMs() + timeoutMs;
+    const deadlineMs = runtime.monotonicMs() + timeoutMs;
     if (change.type === 'remove' || (change.type === 'role' && change.readReplica)) {
       const fault = await this.#leaveGroups(change, deadlineMs);
       return fault ?? this.#inGroup(mainGroup, change, by, deadlineMs);
@@ -128,7 +128,7 @@ export class Members {
     members: readonly string[] | null = null,
   ): Promise<MemberChangeOutcome> {
     const { host, runtime, pause } = this.#options;
-    for (; runtime.nowMs() < deadlineMs; await pause(RETRY_MS)) {
+    for (; runtime.monotonicMs() < deadlineMs; await pause(RETRY_MS)) {
       const { leader, condition } = host.view(group);
       const isHere = condition === 'ok';
       if (!isHere && members === null)
@@ -146,7 +146,7 @@ export class Members {
   async #askNode(name: string, header: ChangeHeader, deadlineMs: number): Promise<GroupChangeOutcome> {
     const { host, transport, runtime } = this.#options;
     if (name === host.name) return this.#changes.change(header.group, header.change, header.by, deadlineMs);
-    const timeoutMs = deadlineMs - runtime.nowMs();
+    const timeoutMs = deadlineMs - runtime.monotonicMs();
     try {
       const answer = await transport.request(name, METHOD_CHANGE_MEMBERS, packEnvelope(header), { timeoutMs });
       return unpackEnvelope(answer).header as GroupChangeOutcome;
@@ -160,7 +160,7 @@ export class Members {
     const { runtime } = this.#options;
     const { group, change, by } = unpackEnvelope(body).header as ChangeHeader;
     // Ends a little early, so that the asking node gets the outcome before its own deadline.
-    return this.#changes.change(group, change, by, runtime.nowMs() + 0.9 * timeoutMs);
+    return this.#changes.change(group, change, by, runtime.monotonicMs() + 0.9 * timeoutMs);
   }
 
   /** Answers a node that asks to join. Any member may be asked; the leader of the main group decides. */
@@ -195,7 +195,7 @@ export class Members {
         `${name} was added as ${member.peer} and ${member.url}, but says that it is ${peer} and ${url}: start it with --advertise-peer ${member.peer} --advertise-url ${member.url}, or remove it and add it as it is.`,
       );
     if (member.claim === null) {
-      const outcome = await this.#changes.claimed(mainGroup, { ...member, claim }, runtime.nowMs() + CLAIM_MS / 2);
+      const outcome = await this.#changes.claimed(mainGroup, { ...member, claim }, runtime.monotonicMs() + CLAIM_MS / 2);
       if (outcome.kind !== 'done') return waits('detail' in outcome ? `Not yet: ${outcome.detail}.` : 'Leadership has just changed.');
     }
     return this.#welcome(replica.machine.applied().index, member);

@@ -58,9 +58,9 @@ export class StorageHandover {
       }
       const attempts = this.#attempts.get(group) ?? { count: 0, nextMs: 0, failed: false };
       this.#attempts.set(group, attempts);
-      if (runtime.nowMs() < attempts.nextMs) continue;
+      if (runtime.monotonicMs() < attempts.nextMs) continue;
       // A transfer that fails blocks proposals for one election timeout. Deletes get the other one.
-      attempts.nextMs = runtime.nowMs() + 2 * electionTimeoutMs;
+      attempts.nextMs = runtime.monotonicMs() + 2 * electionTimeoutMs;
       void this.#transfer(group, attempts);
     }
   }

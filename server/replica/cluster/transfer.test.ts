@@ -26,7 +26,7 @@ function world(heard: readonly (readonly string[])[]) {
     nowMs += ms;
     return Promise.resolve();
   };
-  return { asked, end: async () => handOver(host, pause, { nowMs: () => nowMs } as Runtime, 200), passed: () => nowMs };
+  return { asked, end: async () => handOver(host, pause, { monotonicMs: () => nowMs } as Runtime, 200), passed: () => nowMs };
 }
 
 test('leadership goes to the furthest voter that was heard from', async () => {

@@ -36,8 +36,8 @@ export async function transferLeadership(
     }
   }
   replica.transferLeader(target);
-  const deadlineMs = runtime.nowMs() + timeoutMs;
-  while (runtime.nowMs() < deadlineMs) {
+  const deadlineMs = runtime.monotonicMs() + timeoutMs;
+  while (runtime.monotonicMs() < deadlineMs) {
     if (host.view(group).leader === node) return { kind: 'done' };
     await pause(LOOK_MS);
   }
@@ -46,13 +46,13 @@ export async function transferLeadership(
 
 /** Transfers every group that this node leads to the voter with the longest log. Takes at most `graceMs`. */
 export async function handOver(host: ReplicaHost, pause: (ms: number) => Promise<void>, runtime: Runtime, graceMs: number): Promise<void> {
-  const deadlineMs = runtime.nowMs() + graceMs;
+  const deadlineMs = runtime.monotonicMs() + graceMs;
   const asked = new Set<string>();
   const isLeading = (group: string): boolean =>
     host.view(group).role === 'leader' && (host.replica(group)?.status().confState.voters.length ?? 1) > 1;
   for (;;) {
     const leading = host.groups().filter(isLeading);
-    if (leading.length === 0 || runtime.nowMs() >= deadlineMs) return;
+    if (leading.length === 0 || runtime.monotonicMs() >= deadlineMs) return;
     for (const group of leading) if (!asked.has(group) && askFurthest(host, group)) asked.add(group);
     await pause(LOOK_MS);
   }

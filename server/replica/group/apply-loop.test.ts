@@ -33,7 +33,7 @@ test.each<[string, Followers | null, number]>([
     log: { release: (index) => void released.push(index) } as Partial<GroupLog> as GroupLog,
     core: { progress: progress === undefined ? null : new Map(progress) } as Partial<RawNode> as RawNode,
     machine: () => ({ applied: () => ({ term: 1, index: 50 }) }) as Partial<StateMachine> as StateMachine,
-    nowMs: () => 0,
+    monotonicMs: () => 0,
     applied: () => undefined,
     confChanged: () => undefined,
   });
@@ -65,7 +65,7 @@ test('a backlog of large batches is applied in turns that end, however long each
     log: log as GroupLog,
     core: { progress: null, appliedTo: () => undefined } as Partial<RawNode> as RawNode,
     machine: () => machine as StateMachine,
-    nowMs: () => nowMs,
+    monotonicMs: () => nowMs,
     applied: () => undefined,
     confChanged: () => undefined,
   });

@@ -18,7 +18,7 @@ export interface ApplyLoopOptions {
   readonly core: RawNode;
   readonly machine: () => StateMachine;
   /** Returns the monotonic time. */
-  readonly nowMs: () => number;
+  readonly monotonicMs: () => number;
   readonly applied: (result: Applied) => void;
   readonly confChanged: (input: ApplyInput) => void;
 }
@@ -87,8 +87,8 @@ export class ApplyLoop implements Applying {
    */
   run(share: number): void {
     this.#release();
-    const { group, log, machine, nowMs } = this.#options;
-    const untilMs = nowMs() + TURN_MS_MAX * share;
+    const { group, log, machine, monotonicMs } = this.#options;
+    const untilMs = monotonicMs() + TURN_MS_MAX * share;
     let entriesLeft = Math.max(ENTRIES_MIN, Math.ceil(ENTRIES_MAX * share));
     let bytesLeft = Math.ceil(BYTES_MAX * share);
     while (this.due && entriesLeft > 0 && bytesLeft > 0) {
@@ -98,7 +98,7 @@ export class ApplyLoop implements Applying {
       this.#apply(entries);
       entriesLeft -= entries.length;
       for (const { data } of entries) bytesLeft -= data.byteLength;
-      if (nowMs() >= untilMs) return;
+      if (monotonicMs() >= untilMs) return;
     }
   }
 

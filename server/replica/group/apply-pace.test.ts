@@ -7,7 +7,7 @@ function paced() {
   let nowMs = 0;
   let wakes = 0;
   const runtime = {
-    nowMs: () => nowMs,
+    monotonicMs: () => nowMs,
     after: (delayMs: number, run: () => void) => {
       timers.set(run, nowMs + delayMs);
       return () => void timers.delete(run);

@@ -12,7 +12,7 @@ const PROMPT_MS = 1_000;
  * nobody waits applies what has come together at intervals. The first entry after a pause is applied at once.
  */
 export class ApplyPace {
-  readonly #runtime: Pick<Runtime, 'nowMs' | 'after'>;
+  readonly #runtime: Pick<Runtime, 'monotonicMs' | 'after'>;
   readonly #wake: () => void;
   #appliedAtMs = Number.NEGATIVE_INFINITY;
   #promptUntilMs = Number.NEGATIVE_INFINITY;
@@ -20,7 +20,7 @@ export class ApplyPace {
   #endRest: (() => void) | null = null;
 
   /** @param wake called when entries have waited long enough */
-  constructor(runtime: Pick<Runtime, 'nowMs' | 'after'>, wake: () => void) {
+  constructor(runtime: Pick<Runtime, 'monotonicMs' | 'after'>, wake: () => void) {
     this.#runtime = runtime;
     this.#wake = wake;
   }
@@ -32,12 +32,12 @@ export class ApplyPace {
 
   /** Notes that somebody on this node waits for an entry, or is likely to. */
   awaited(): void {
-    this.#promptUntilMs = this.#runtime.nowMs() + PROMPT_MS;
+    this.#promptUntilMs = this.#runtime.monotonicMs() + PROMPT_MS;
   }
 
   /** Whether this number of committed entries is to be left for later. If not, the caller applies them now. */
   rests(entries: number): boolean {
-    const now = this.#runtime.nowMs();
+    const now = this.#runtime.monotonicMs();
     const isPrompt = now < this.#promptUntilMs || entries >= ENTRIES_MAX;
     const restMs = isPrompt ? 0 : this.#appliedAtMs + INTERVAL_MS - now;
     if (restMs <= 0) {

@@ -105,7 +105,7 @@ function replicaOf(
     log: log.group('default'),
     state: { machine, generation: 1, installedAt: null },
     storage,
-    timing: { electionTicks: 3, heartbeatTicks: 1, tickMs: 100 },
+    timing: { electionTicks: 3, heartbeatTicks: 1, tickIntervalMs: 100 },
     stamper: new Stamper(new HybridClock(), new ClockReserve({ ms: 0, save: () => undefined }), 'n1'),
     logger: nothing,
     callbacks: {
@@ -215,7 +215,7 @@ test('a follower leaves entries that come in a row for later, but not those that
   let nowMs = 0;
   let isAwaited = false;
   const { replica, machine } = replicaOf([SELF, 'n2@0'], log, writes, {
-    runtime: { ...frozenRuntime, nowMs: () => nowMs },
+    runtime: { ...frozenRuntime, monotonicMs: () => nowMs },
     awaited: () => isAwaited,
   });
   /** One append of the leader, which brings an empty entry and commits it. */

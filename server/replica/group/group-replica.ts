@@ -44,7 +44,7 @@ const PROPOSED_BYTES_MAX = 8 * 1024 * 1024;
 export interface ReplicaTiming {
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
-  readonly tickMs: number;
+  readonly tickIntervalMs: number;
 }
 
 /** Limits of the core, per group. */
@@ -142,19 +142,19 @@ export class GroupReplica {
     this.#logger = options.logger;
     this.#stamper = options.stamper;
     this.#timing = options.timing;
-    this.#freshness = new Freshness(options.timing.electionTicks * options.timing.tickMs);
+    this.#freshness = new Freshness(options.timing.electionTicks * options.timing.tickIntervalMs);
     this.#core = this.#startCore(options.limits ?? CORE_LIMITS);
     this.applying = new ApplyLoop({
       group: this.group,
       log: this.#log,
       core: this.#core,
       machine: () => this.machine,
-      nowMs: () => this.#runtime.nowMs(),
+      monotonicMs: () => this.#runtime.monotonicMs(),
       applied: (result) => this.#answer(result),
       confChanged: (input) => this.#confChanged(input),
     });
     this.#pace = new ApplyPace(this.#runtime, () => this.#callbacks.wake());
-    this.#caughtUpMs = this.#runtime.nowMs();
+    this.#caughtUpMs = this.#runtime.monotonicMs();
     this.#lastRole = this.#core.role;
     this.#stamper.raise(this.machine.lastStamp());
     // The only voter has no leader to wait for.
@@ -239,7 +239,7 @@ export class GroupReplica {
   }
 
   #heardFrom(peer: PeerId): void {
-    if (this.#core.leader === peer) this.#leaderHeardMs = this.#runtime.nowMs();
+    if (this.#core.leader === peer) this.#leaderHeardMs = this.#runtime.monotonicMs();
   }
 
   /**
@@ -253,13 +253,13 @@ export class GroupReplica {
     this.#core.tick(beats);
     for (let missed = 1; missed < due && this.#core.role === 'leader'; missed += 1) this.#core.tick();
     const { isReadReplica } = this;
-    const question = isReadReplica ? this.#freshness.question(this.#runtime.nowMs(), this.machine.applied().index) : null;
+    const question = isReadReplica ? this.#freshness.question(this.#runtime.monotonicMs(), this.machine.applied().index) : null;
     if (question !== null) this.reads.push(question);
     if (this.proposals.queued + this.proposals.pending + this.reads.size === 0) return;
-    const now = this.#runtime.nowMs();
+    const now = this.#runtime.monotonicMs();
     this.proposals.expire(now, (proposal) => Math.max(0, now - proposal.deadlineMs));
     const patience = isReadReplica ? Math.max(READ_PATIENCE_TICKS, this.#timing.electionTicks) : READ_PATIENCE_TICKS;
-    this.reads.expire(now, patience * this.#timing.tickMs, this.#core.leader !== null);
+    this.reads.expire(now, patience * this.#timing.tickIntervalMs, this.#core.leader !== null);
   }
 
   propose(proposal: Proposal): void {
@@ -343,7 +343,7 @@ export class GroupReplica {
       else if (!awaitsHandover) this.#proposeQueued(storageFull);
     }
     if (leader !== null) {
-      const request = this.reads.startRound(this.#runtime.nowMs());
+      const request = this.reads.startRound(this.#runtime.monotonicMs());
       if (request !== null) this.#core.readIndex(request);
     }
   }
@@ -481,7 +481,7 @@ export class GroupReplica {
   applySome(share: number): void {
     if (!this.serving || this.#rests()) return;
     this.applying.run(share);
-    if (this.machine.applied().index >= this.#core.commit) this.#caughtUpMs = this.#runtime.nowMs();
+    if (this.machine.applied().index >= this.#core.commit) this.#caughtUpMs = this.#runtime.monotonicMs();
   }
 
   /** Whether committed entries are left for a later turn. A leader applies at once, because its clients wait for the results. */
@@ -509,12 +509,12 @@ export class GroupReplica {
   /** Time since this replica heard from its leader, or since a read replica was current; null if never. `viewOf` has it for a leader. */
   contactMs(): number | null {
     if (this.#core.role === 'leader') return 0;
-    if (this.isReadReplica) return this.#freshness.ageMs(this.#runtime.nowMs(), this.machine.applied().index);
-    return this.#leaderHeardMs === null ? null : this.#runtime.nowMs() - this.#leaderHeardMs;
+    if (this.isReadReplica) return this.#freshness.ageMs(this.#runtime.monotonicMs(), this.machine.applied().index);
+    return this.#leaderHeardMs === null ? null : this.#runtime.monotonicMs() - this.#leaderHeardMs;
   }
 
   lagMs(): number {
-    return this.machine.applied().index >= this.#core.commit ? 0 : this.#runtime.nowMs() - this.#caughtUpMs;
+    return this.machine.applied().index >= this.#core.commit ? 0 : this.#runtime.monotonicMs() - this.#caughtUpMs;
   }
 
   /**

@@ -138,13 +138,13 @@ export class ReplicaHost implements NodeGroups {
       done: (group, peer, ok) => this.#replicas.get(group)?.reportSnapshot(peer, ok),
     };
     this.#snapshots = [new SnapshotSender(sending), new SnapshotSender(sending)];
-    const { electionTicks, tickMs } = options.timing;
+    const { electionTicks, tickIntervalMs } = options.timing;
     const resume = (group: string, run: () => void): void => {
       this.#guard(group, run);
       this.wake(group);
     };
     const limits = options.checkpoints ?? { ...CHECKPOINT_LIMITS, ...LOG_TAIL_LIMITS };
-    this.#cutter = new LogCompactor(options.log, limits, CONTACT_TIMEOUTS * electionTicks * tickMs);
+    this.#cutter = new LogCompactor(options.log, limits, CONTACT_TIMEOUTS * electionTicks * tickIntervalMs);
     const completed = (group: string, index: number, nowMs: number): void => {
       const replica = this.#replicas.get(group);
       if (replica === undefined) return;
@@ -200,7 +200,7 @@ export class ReplicaHost implements NodeGroups {
     dropThrough: (group, index) => {
       const { log, runtime } = this.#options;
       const replica = this.#replicas.get(group);
-      if (replica?.serving === true) this.#cutter.cut(replica, index, runtime.nowMs(), 'scrub');
+      if (replica?.serving === true) this.#cutter.cut(replica, index, runtime.monotonicMs(), 'scrub');
       return Promise.resolve(log.group(group).base().index >= index ? null : `a follower of group ${group} to catch up`);
     },
     erase: () => this.#disk.scrub(),
@@ -392,7 +392,7 @@ export class ReplicaHost implements NodeGroups {
 
   /** @param ticks number of ticks since the last call, at least 1 */
   tick(ticks: number): void {
-    const now = this.#options.runtime.nowMs();
+    const now = this.#options.runtime.monotonicMs();
     this.#sinceBeats += ticks;
     const beats = this.#sinceBeats >= Math.floor(this.#options.timing.electionTicks / QUIET_BEATS);
     if (beats) this.#sinceBeats = 0;
@@ -516,7 +516,7 @@ export class ReplicaHost implements NodeGroups {
   /** View of a group for the shared status, with leader and contact as this node knows them. */
   view(group: string): ReplicaView {
     const { self, transport, runtime } = this.#options;
-    return viewOf(group, this.#replicas.get(group) ?? null, this.condition(group), { self, transport, nowMs: runtime.nowMs() });
+    return viewOf(group, this.#replicas.get(group) ?? null, this.condition(group), { self, transport, nowMs: runtime.monotonicMs() });
   }
 
   counters(): { readonly appends: number; readonly loggedEntries: number; readonly checkpoints: number; readonly snapshotsSent: number } {

@@ -3,7 +3,7 @@ import { ENTRIES_MAX, Journal, type Standing } from './journal.ts';
 
 function started() {
   const time = { now: 1000 };
-  const journal = new Journal('n1', 'default', { nowMs: () => time.now, wallMs: () => 1_700_000_000_000 + time.now });
+  const journal = new Journal('n1', 'default', { monotonicMs: () => time.now, wallMs: () => 1_700_000_000_000 + time.now });
   return { time, journal };
 }
 

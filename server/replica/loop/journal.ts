@@ -33,7 +33,7 @@ export interface Standing {
 export class Journal {
   readonly #node: string;
   readonly #group: string;
-  readonly #runtime: Pick<Runtime, 'nowMs' | 'wallMs'>;
+  readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wallMs'>;
   readonly #events: Kept[] = [];
   /** Times of the steps. Row `index % ENTRIES_MAX` belongs to the index in its first column. */
   readonly #rows = new Float64Array(ENTRIES_MAX * COLUMNS);
@@ -44,7 +44,7 @@ export class Journal {
   #committedTo = 0;
   #appliedTo = 0;
 
-  constructor(node: string, group: string, runtime: Pick<Runtime, 'nowMs' | 'wallMs'>) {
+  constructor(node: string, group: string, runtime: Pick<Runtime, 'monotonicMs' | 'wallMs'>) {
     this.#node = node;
     this.#group = group;
     this.#runtime = runtime;
@@ -56,7 +56,7 @@ export class Journal {
     const event: Kept = {
       kind,
       at: new Date(this.#runtime.wallMs()).toISOString(),
-      atMs: this.#runtime.nowMs(),
+      atMs: this.#runtime.monotonicMs(),
       // A pre-candidate is shown as a follower, because it has not started an election.
       role: standing.role === 'pre-candidate' ? 'follower' : standing.role,
       term: standing.term,
@@ -83,7 +83,7 @@ export class Journal {
 
   /** Records entries that are being written, in place of those of an older term at the same indexes. */
   received(number: number, entries: readonly { readonly index: number; readonly term: number }[]): void {
-    const now = this.#runtime.nowMs();
+    const now = this.#runtime.monotonicMs();
     for (const { index, term } of entries) {
       const row = (index % ENTRIES_MAX) * COLUMNS;
       this.#rows.fill(NEVER, row, row + COLUMNS);
@@ -116,7 +116,7 @@ export class Journal {
   }
 
   #stamp(column: number, after: number, to: number): number {
-    const now = this.#runtime.nowMs();
+    const now = this.#runtime.monotonicMs();
     for (let index = Math.max(after + 1, to - ENTRIES_MAX + 1); index <= to; index += 1) {
       const row = (index % ENTRIES_MAX) * COLUMNS;
       if (this.#rows[row + INDEX] === index && this.#rows[row + column] === NEVER) this.#rows[row + column] = now;
@@ -126,7 +126,7 @@ export class Journal {
 
   /** @param index entry whose steps are wanted; null for none */
   report(index: number | null): ReplicaJournal {
-    const now = this.#runtime.nowMs();
+    const now = this.#runtime.monotonicMs();
     return {
       node: this.#node,
       group: this.#group,

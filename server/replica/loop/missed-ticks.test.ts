@@ -37,7 +37,7 @@ test('a leader that was stopped steps down for the time it missed, and stands fo
     log: log.group('default'),
     state: { machine, generation: 1, installedAt: null },
     storage: {} as StateStorage,
-    timing: { electionTicks: 4, heartbeatTicks: 1, tickMs: 100 },
+    timing: { electionTicks: 4, heartbeatTicks: 1, tickIntervalMs: 100 },
     stamper: new Stamper(new HybridClock(), new ClockReserve({ ms: 0, save: () => undefined }), 'n1'),
     logger: nothing,
     callbacks: {

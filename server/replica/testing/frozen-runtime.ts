@@ -2,7 +2,7 @@ import type { Runtime } from '../../node/runtime.ts';
 
 /** A runtime in which no time passes and nothing runs by itself. */
 export const frozenRuntime: Runtime = {
-  nowMs: () => 0,
+  monotonicMs: () => 0,
   wallMs: () => 1000,
   random: () => 0,
   soon: () => undefined,

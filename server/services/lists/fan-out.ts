@@ -48,7 +48,7 @@ export async function fanOut<N extends QueryName>(
 ): Promise<FanOutResult<N>> {
   const { map, places, reads, sources, waits } = services;
   const needs = (group: string): boolean => among?.needs(group) ?? true;
-  const startedMs = sources.tickMs();
+  const startedMs = sources.monotonicMs();
   const deadlineMs = startedMs + maxWaitOf(call);
   await places.ready(tokenOfRead(call), call, deadlineMs);
   // A version of another group may be from after a move that makes it needed.
@@ -59,7 +59,7 @@ export async function fanOut<N extends QueryName>(
     const needed = groups.filter(needs);
     const within = (): Call => ({
       ...call,
-      consistency: { ...call.consistency, maxWaitMs: Math.max(1, deadlineMs - sources.tickMs()) },
+      consistency: { ...call.consistency, maxWaitMs: Math.max(1, deadlineMs - sources.monotonicMs()) },
     });
     const rest = held ? within() : call;
     const ask = async (group: string, query: Query<N>, by: Call): Promise<ReadResult<AnswerOf<N>>> =>

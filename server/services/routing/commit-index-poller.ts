@@ -21,7 +21,7 @@ export interface Registration {
 export class CommitIndexPoller {
   readonly #engine: Engine;
   readonly #group: string;
-  readonly #tickMs: () => number;
+  readonly #monotonicMs: () => number;
   readonly #waiting = new Set<Registration>();
   #tickets = 0;
   #asking = false;
@@ -29,10 +29,10 @@ export class CommitIndexPoller {
   #intervalMs = QUESTION_INTERVAL_MS;
   #timer: NodeJS.Timeout | null = null;
 
-  constructor(engine: Engine, group: string, tickMs: () => number) {
+  constructor(engine: Engine, group: string, monotonicMs: () => number) {
     this.#engine = engine;
     this.#group = group;
-    this.#tickMs = tickMs;
+    this.#monotonicMs = monotonicMs;
   }
 
   /** Adds a read that waits for `element`. `onRefusal` is called at most once, and never after `unregister`. */
@@ -54,7 +54,7 @@ export class CommitIndexPoller {
 
   #schedule(): void {
     if (this.#asking) return;
-    const waitMs = this.#askedAtMs + this.#intervalMs - this.#tickMs();
+    const waitMs = this.#askedAtMs + this.#intervalMs - this.#monotonicMs();
     if (waitMs <= 0) {
       void this.#ask();
       return;
@@ -70,7 +70,7 @@ export class CommitIndexPoller {
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#timer = null;
     this.#asking = true;
-    this.#askedAtMs = this.#tickMs();
+    this.#askedAtMs = this.#monotonicMs();
     this.#tickets += 1;
     const asked = this.#tickets;
     // A failed question counts as no answer: waiting reads end at their own deadlines.

@@ -55,7 +55,7 @@ export interface EngineGroupClientOptions {
   readonly engine: Engine;
   readonly lag: Lag;
   readonly remote: RemoteGroups;
-  readonly tickMs: () => number;
+  readonly monotonicMs: () => number;
   readonly stopping: AbortSignal;
 }
 
@@ -63,14 +63,14 @@ export class EngineGroupClient implements GroupClient {
   readonly #engine: Engine;
   readonly #lag: Lag;
   readonly #remote: RemoteGroups;
-  readonly #tickMs: () => number;
+  readonly #monotonicMs: () => number;
   readonly #call: Call;
 
-  constructor({ engine, lag, remote, tickMs, stopping }: EngineGroupClientOptions) {
+  constructor({ engine, lag, remote, monotonicMs, stopping }: EngineGroupClientOptions) {
     this.#engine = engine;
     this.#lag = lag;
     this.#remote = remote;
-    this.#tickMs = tickMs;
+    this.#monotonicMs = monotonicMs;
     this.#call = systemCall(stopping);
   }
 
@@ -79,8 +79,8 @@ export class EngineGroupClient implements GroupClient {
     return role === 'leader' && condition === 'ok' && !this.#call.gone().aborted;
   }
 
-  nowMs(): number {
-    return this.#tickMs();
+  monotonicMs(): number {
+    return this.#monotonicMs();
   }
 
   async propose(group: string, body: CommandBody): Promise<ProposeOutcome> {

@@ -55,14 +55,14 @@ export class Reads {
 
   async #reading<N extends QueryName>(namespace: string, how: How, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
     const { places, waits } = this.#parts;
-    const startedMs = waits.nowMs();
+    const startedMs = waits.monotonicMs();
     const deadlineMs = startedMs + maxWaitOf(call);
     const token = tokenOfRead(call);
     for (;;) {
       const place = await places.find(namespace, token, call, deadlineMs);
       try {
         const read = await this.#at(place, how, query, this.#within(call, deadlineMs));
-        return { ...read, waitedMs: waits.nowMs() - startedMs };
+        return { ...read, waitedMs: waits.monotonicMs() - startedMs };
       } catch (error) {
         if (!(error instanceof GroupMoved)) throw error;
         if (place.unexplained.length > 0) await places.findAgain(namespace, place, token, call, deadlineMs);
@@ -101,7 +101,7 @@ export class Reads {
   async ofCluster<N extends QueryName>(query: Query<N>, call: Call, how: How = 'read'): Promise<ReadResult<AnswerOf<N>>> {
     const { places, waits } = this.#parts;
     const token = tokenOfRead(call);
-    await places.ready(token, call, waits.nowMs() + maxWaitOf(call));
+    await places.ready(token, call, waits.monotonicMs() + maxWaitOf(call));
     return this.#at(places.ofGroup(CLUSTER_GROUP, token), how, query, call);
   }
 

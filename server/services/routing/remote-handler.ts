@@ -54,7 +54,7 @@ async function toldOf(
       return { kind: 'read', read: { ...read, replica: describe(target.group, read.waitedMs, read.applied.index) } };
     }
     if (propose === undefined) throw new TypeError('neither a query nor a command was relayed');
-    const deadlineMs = services.sources.tickMs() + propose.options.timeoutMs;
+    const deadlineMs = services.sources.monotonicMs() + propose.options.timeoutMs;
     const place = await placeOf(services, target, call);
     return { kind: 'proposed', outcome: await proposeHere(services, place, propose.command, propose.options, call, deadlineMs) };
   } catch (error) {
@@ -73,7 +73,7 @@ async function toldOf(
 async function placeOf({ places, map, waits }: Services, target: RemoteRequest['target'], call: Call): Promise<RequestPlacement> {
   const { group, namespace, appliedMin } = target;
   const { token } = call.consistency;
-  if (appliedMin === undefined) await places.ready(token, call, waits.nowMs() + maxWaitOf(call));
+  if (appliedMin === undefined) await places.ready(token, call, waits.monotonicMs() + maxWaitOf(call));
   const demand = map.demand(group, namespace, call.consistency.mode === 'eventual' ? [] : token);
   return { group, namespace, ...demand, appliedMin: appliedMin ?? demand.appliedMin, unexplained: [] };
 }

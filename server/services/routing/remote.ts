@@ -40,13 +40,13 @@ export type RemoteResponse =
 export class RemoteGroups {
   readonly #engine: Engine;
   readonly #map: ShardMap;
-  readonly #tickMs: () => number;
+  readonly #monotonicMs: () => number;
   #status: { readonly of: ClusterStatus; readonly atMs: number } | null = null;
 
-  constructor(engine: Engine, map: ShardMap, tickMs: () => number) {
+  constructor(engine: Engine, map: ShardMap, monotonicMs: () => number) {
     this.#engine = engine;
     this.#map = map;
-    this.#tickMs = tickMs;
+    this.#monotonicMs = monotonicMs;
   }
 
   /**
@@ -137,7 +137,7 @@ export class RemoteGroups {
   }
 
   async #cluster(): Promise<ClusterStatus> {
-    const nowMs = this.#tickMs();
+    const nowMs = this.#monotonicMs();
     if (this.#status === null || nowMs - this.#status.atMs > STATUS_MS) this.#status = { of: await this.#engine.status(), atMs: nowMs };
     return this.#status.of;
   }

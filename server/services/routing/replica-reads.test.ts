@@ -21,12 +21,12 @@ let follower: TestEngine;
 let access: Routing;
 
 function accessWith(settings: Partial<ServiceSettings> = {}, engine = follower): Routing {
-  const tickMs = (): number => performance.now();
+  const monotonicMs = (): number => performance.now();
   return createRouting(
     engine,
     { defaultConsistency: 'eventual', waitersMax: 100, readCacheBytes: 2 ** 20, staleMsMax: 0, ...settings },
-    tickMs,
-    valueGate(new ReadAudit(engine, tickMs)),
+    monotonicMs,
+    valueGate(new ReadAudit(engine, monotonicMs)),
   );
 }
 

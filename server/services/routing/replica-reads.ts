@@ -106,7 +106,7 @@ export class ReplicaReads {
     read: () => CachedAnswer<N> | Promise<CachedAnswer<N>>,
   ): Promise<ReadResult<AnswerOf<N>>> {
     const { group, appliedMin } = place;
-    const startedMs = this.#waits.nowMs();
+    const startedMs = this.#waits.monotonicMs();
     const deadlineMs = startedMs + maxWaitOf(call);
     const { mode } = this.#plan(place, call);
     const needsQuorum = mode === 'linearizable' || place.unexplained.length > 0;
@@ -115,7 +115,7 @@ export class ReplicaReads {
     for (;;) {
       const { appliedIndex } = this.#engine.view(group);
       if (appliedIndex < floor || !this.#reached(place, appliedIndex)) await this.#wait(place, floor, call, deadlineMs);
-      const waitedMs = this.#waits.nowMs() - startedMs;
+      const waitedMs = this.#waits.monotonicMs() - startedMs;
       const answer = await read();
       // The state that was read may be older than the index on the board: the position that was read with it decides.
       if (answer.applied.index >= floor && this.#proven(place, answer.applied)) {
@@ -284,7 +284,7 @@ export class ReplicaReads {
   #inquiry(group: string): CommitIndexPoller {
     let inquiry = this.#inquiries.get(group);
     if (inquiry === undefined) {
-      inquiry = new CommitIndexPoller(this.#engine, group, () => this.#waits.nowMs());
+      inquiry = new CommitIndexPoller(this.#engine, group, () => this.#waits.monotonicMs());
       this.#inquiries.set(group, inquiry);
     }
     return inquiry;

@@ -38,23 +38,23 @@ export interface Routing {
 /**
  * Builds the routing objects of one node.
  *
- * @param tickMs monotonic clock, milliseconds
+ * @param monotonicMs monotonic clock, milliseconds
  */
 export function createRouting(
   engine: Engine,
   settings: Pick<ServiceSettings, 'waitersMax' | 'defaultConsistency' | 'readCacheBytes' | 'staleMsMax'>,
-  tickMs: () => number,
+  monotonicMs: () => number,
   createGate: GateFactory,
 ): Routing {
-  const waits = new Waits(settings.waitersMax, tickMs);
-  const map = new ShardMap(engine, tickMs);
-  const remote = new RemoteGroups(engine, map, tickMs);
+  const waits = new Waits(settings.waitersMax, monotonicMs);
+  const map = new ShardMap(engine, monotonicMs);
+  const remote = new RemoteGroups(engine, map, monotonicMs);
   const lag = new Lag(engine);
   const places = new PlacementResolver({ engine, map, waits, lag }, remote);
   const replicas = new ReplicaReads(engine, waits, lag, settings);
-  const rules = new Rules(engine, tickMs);
+  const rules = new Rules(engine, monotonicMs);
   const gate = createGate(rules, async (epoch, call) => waitForRules({ engine, lag, rules, waits }, epoch, call));
   const reads = new Reads({ engine, map, places, replicas, remote, waits, gate });
-  const groupClient = (stopping: AbortSignal): GroupClient => new EngineGroupClient({ engine, lag, remote, tickMs, stopping });
+  const groupClient = (stopping: AbortSignal): GroupClient => new EngineGroupClient({ engine, lag, remote, monotonicMs, stopping });
   return { engine, groupClient, waits, lag, map, places, reads, replicas, remote, rules, gate, staleMsMax: settings.staleMsMax };
 }

@@ -59,17 +59,17 @@ class Snapshot {
 export class ShardMap {
   readonly #engine: Pick<Engine, 'read' | 'view'>;
   readonly #lost: LostVersions;
-  readonly #tickMs: () => number;
+  readonly #monotonicMs: () => number;
   readonly #partitions = new Map<string, number>();
   #snapshot = new Snapshot(FIRST_REGISTRY);
   #readAtMs = -Infinity;
   /** Common index of the replica when the registry was last read. */
   #readCommon = -1;
 
-  constructor(engine: Pick<Engine, 'read'> & LineageSource, tickMs: () => number) {
+  constructor(engine: Pick<Engine, 'read'> & LineageSource, monotonicMs: () => number) {
     this.#engine = engine;
     this.#lost = new LostVersions(engine);
-    this.#tickMs = tickMs;
+    this.#monotonicMs = monotonicMs;
   }
 
   get registry(): Registry {
@@ -196,7 +196,7 @@ export class ShardMap {
   }
 
   #look(): void {
-    const nowMs = this.#tickMs();
+    const nowMs = this.#monotonicMs();
     if (nowMs - this.#readAtMs < AGE_MS_MAX) return;
     this.#readAtMs = nowMs;
     const { commonIndex, condition } = this.#engine.view(DEFAULT_GROUP);

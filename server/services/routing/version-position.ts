@@ -21,7 +21,7 @@ export async function versionPosition(
   where: Omit<ProblemDetailError, 'detail'>,
 ): Promise<LogPosition & { readonly group: string }> {
   const [element, ...more] = parsed(text, where);
-  if (element !== undefined && more.length === 0 && (await places.knows(element, call, waits.nowMs() + maxWaitOf(call))))
+  if (element !== undefined && more.length === 0 && (await places.knows(element, call, waits.monotonicMs() + maxWaitOf(call))))
     return { group: element.group, term: safe(element.term), index: safe(element.index) };
   throw new ServiceError(
     'invalid-version-token',

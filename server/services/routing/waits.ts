@@ -5,13 +5,13 @@ import { stoppingError } from './read-errors.ts';
 
 export class Waits {
   readonly #waitersMax: number;
-  readonly #tickMs: () => number;
+  readonly #monotonicMs: () => number;
   readonly #stop = new AbortController();
   #count = 0;
 
-  constructor(waitersMax: number, tickMs: () => number) {
+  constructor(waitersMax: number, monotonicMs: () => number) {
     this.#waitersMax = waitersMax;
-    this.#tickMs = tickMs;
+    this.#monotonicMs = monotonicMs;
   }
 
   /** Number of requests that are waiting: gauge `confman_read_waiters`. */
@@ -24,13 +24,13 @@ export class Waits {
     this.#stop.abort();
   }
 
-  nowMs(): number {
-    return this.#tickMs();
+  monotonicMs(): number {
+    return this.#monotonicMs();
   }
 
   /** Milliseconds until a deadline; 0 once it has passed. */
   restMs(deadlineMs: number): number {
-    return Math.max(0, deadlineMs - this.#tickMs());
+    return Math.max(0, deadlineMs - this.#monotonicMs());
   }
 
   /**

@@ -79,7 +79,7 @@ export async function propagateEpoch(
 ): Promise<readonly string[]> {
   if (map.groups.length === 1) return [];
   const ports = groupClient(call.gone());
-  return broadcastEpoch(ports, map.groups, epoch, Math.max(0, deadlineMs - sources.tickMs()), restricts);
+  return broadcastEpoch(ports, map.groups, epoch, Math.max(0, deadlineMs - sources.monotonicMs()), restricts);
 }
 
 /**

@@ -64,7 +64,7 @@ function consumersOf(links: readonly Link[]): ReadonlyMap<string, readonly strin
 
 export class Rules {
   readonly #engine: Pick<Engine, 'read' | 'view' | 'waitApplied'>;
-  readonly #tickMs: () => number;
+  readonly #monotonicMs: () => number;
   #policies: ReadonlyMap<string, PolicyContent> = new Map();
   #revisions: ReadonlyMap<string, number> = new Map();
   #folders: ReadonlyMap<string, readonly string[]> = new Map();
@@ -79,9 +79,9 @@ export class Rules {
   #readCommon = -1;
   #changedAtMs = -Infinity;
 
-  constructor(engine: Pick<Engine, 'read' | 'view' | 'waitApplied'>, tickMs: () => number) {
+  constructor(engine: Pick<Engine, 'read' | 'view' | 'waitApplied'>, monotonicMs: () => number) {
     this.#engine = engine;
-    this.#tickMs = tickMs;
+    this.#monotonicMs = monotonicMs;
   }
 
   /**
@@ -112,7 +112,7 @@ export class Rules {
     if (JSON.stringify(restrictions) !== JSON.stringify(this.#restrictions)) this.#restrictions = restrictions;
     // Read after the epoch, so that no command carries an epoch that is newer than its key.
     this.#encryptionKeyId = this.#engine.read(GROUP, { type: 'encryption' }).data.keyId;
-    this.#changedAtMs = this.#tickMs();
+    this.#changedAtMs = this.#monotonicMs();
     this.#epoch = epoch;
     return epoch;
   }
@@ -201,16 +201,16 @@ export class Rules {
 
   /** Whether the rules changed so recently that a request now under way may have been admitted by the old ones. */
   changedLately(): boolean {
-    return this.#tickMs() - this.#changedAtMs < REQUEST_MS_MAX;
+    return this.#monotonicMs() - this.#changedAtMs < REQUEST_MS_MAX;
   }
 
   /** Waits until this node has applied the rules of an epoch. */
   async reach(epoch: number, { deadlineMs, gone }: Bounds): Promise<void> {
-    const timeoutMs = Math.max(0, deadlineMs - this.#tickMs());
+    const timeoutMs = Math.max(0, deadlineMs - this.#monotonicMs());
     const waited = await this.#engine.waitApplied(GROUP, epoch, { timeoutMs, signal: gone });
     if (waited.kind === 'aborted') throw new ClientGone();
     if (waited.kind === 'stopping') throw stoppingError();
-    if (waited.kind === 'applied' && this.#tickMs() < deadlineMs) return;
+    if (waited.kind === 'applied' && this.#monotonicMs() < deadlineMs) return;
     throw new ServiceError('rules-changed', 'the rules were changed, and this node did not learn of it in time: nothing was written', {
       retryAfterMs: 100,
     });

@@ -38,7 +38,7 @@ export class Bookmarks {
     const groups =
       namespacePrefix === null || subtree !== false ? map.groups.filter((group) => needed.needs(group)) : [map.place(namespacePrefix)];
     const sinceMs = this.heldSinceMs ?? (hasJoined ? this.backlogSinceMs : null);
-    const isLate = sinceMs !== null && waits.nowMs() - sinceMs >= BOOKMARK_MS;
+    const isLate = sinceMs !== null && waits.monotonicMs() - sinceMs >= BOOKMARK_MS;
     const stale = groups.filter((group) => this.#isStale(group)).length > 0 || isLate;
     if (this.#last?.position !== position || this.#last.stale !== stale)
       this.#last = { position, stale, frames: framesOf(bookmarkEvent(position, stale)) };
@@ -52,8 +52,8 @@ export class Bookmarks {
     if (view === undefined) return false;
     const { stale, appliedIndex, commitIndex } = view;
     const owed = this.#owed.get(group);
-    if (owed !== undefined && appliedIndex < owed.index) return stale || waits.nowMs() - owed.sinceMs >= BOOKMARK_MS;
-    if (commitIndex > appliedIndex) this.#owed.set(group, { index: commitIndex, sinceMs: waits.nowMs() });
+    if (owed !== undefined && appliedIndex < owed.index) return stale || waits.monotonicMs() - owed.sinceMs >= BOOKMARK_MS;
+    if (commitIndex > appliedIndex) this.#owed.set(group, { index: commitIndex, sinceMs: waits.monotonicMs() });
     return stale;
   }
 }

@@ -84,7 +84,7 @@ export class Dispatcher {
   constructor(routing: Routing, stopping: AbortSignal) {
     this.#routing = routing;
     this.#stopping = stopping;
-    this.turns = new Turns(() => routing.waits.nowMs());
+    this.turns = new Turns(() => routing.waits.monotonicMs());
     this.bookmarks = new Bookmarks(routing);
     this.unreadable = new UnreadableGroups(routing, () => this.#alarm.wake());
   }
@@ -100,7 +100,7 @@ export class Dispatcher {
    * @throws ServiceError if `default` cannot be read
    */
   async ready(): Promise<void> {
-    this.#wantedAtMs = this.#routing.waits.nowMs();
+    this.#wantedAtMs = this.#routing.waits.monotonicMs();
     this.#started ??= this.#start().catch((error: unknown) => {
       this.#started = null;
       throw error;
@@ -118,7 +118,7 @@ export class Dispatcher {
   join(member: Member, filter: Filter, feed: ChangeFeed): boolean {
     this.share(feed);
     if (this.#state === null || !feed.position.covers(this.#state.position) || this.unreadable.faultOf(feed.groups) !== null) return false;
-    this.#members.set(member, { audience: this.#audiences.add(filter, member), dueMs: this.#routing.waits.nowMs() + BOOKMARK_MS });
+    this.#members.set(member, { audience: this.#audiences.add(filter, member), dueMs: this.#routing.waits.monotonicMs() + BOOKMARK_MS });
     // The first member needs a timer for its bookmark.
     if (this.#members.size === 1) this.#alarm.wake();
     return true;
@@ -189,7 +189,7 @@ export class Dispatcher {
         if (view.condition !== 'ok') throw new ReplicaUnavailableError(view.condition);
         // Other groups may still get changes, while withdrawals of access no longer arrive.
         requireFreshEnough(view, this.#routing.staleMsMax);
-        this.bookmarks.backlogSinceMs ??= waits.nowMs();
+        this.bookmarks.backlogSinceMs ??= waits.monotonicMs();
         map.refresh();
         const here = map.groups.filter((group) => remote.isHere(group));
         for (const group of here)
@@ -198,11 +198,11 @@ export class Dispatcher {
               group,
               engine.onApplied(group, () => this.#alarm.wake()),
             );
-        const polls = feed.behind || waits.nowMs() >= pollAtMs;
+        const polls = feed.behind || waits.monotonicMs() >= pollAtMs;
         const target = (group: string): number => (here.includes(group) ? engine.view(group).appliedIndex : polls ? Infinity : 0);
         this.unreadable.update();
         const { items, hasGap } = await this.#read(feed, target, unknown);
-        if (polls) pollAtMs = waits.nowMs() + REMOTE_POLL_MS;
+        if (polls) pollAtMs = waits.monotonicMs() + REMOTE_POLL_MS;
         // A member starts to follow an unreadable group when that fails, or when its namespace moves there.
         const outages = this.unreadable.groups.length === 0 ? '' : `${this.unreadable.changes} ${map.epoch}`;
         if (outages !== '' && outages !== checked) await this.#checkGroups(state.position);
@@ -215,7 +215,7 @@ export class Dispatcher {
         if (!feed.behind) this.bookmarks.backlogSinceMs = null;
         const wakeAtMs = Math.min(this.#nextTickMs(), here.length < map.groups.length || outages !== '' ? pollAtMs : Infinity);
         if (feed.behind) await nextTurn();
-        else await this.#alarm.sleep(Math.max(1, wakeAtMs - waits.nowMs()), this.#stopping);
+        else await this.#alarm.sleep(Math.max(1, wakeAtMs - waits.monotonicMs()), this.#stopping);
       }
     } catch (error) {
       failure = errorOf(error);
@@ -253,7 +253,7 @@ export class Dispatcher {
         hasGap = true;
       }
     }
-    this.bookmarks.heldSinceMs = feed.isHeld ? (this.bookmarks.heldSinceMs ?? this.#routing.waits.nowMs()) : null;
+    this.bookmarks.heldSinceMs = feed.isHeld ? (this.bookmarks.heldSinceMs ?? this.#routing.waits.monotonicMs()) : null;
     if (feed.hasBegun) for (const [group, { index }] of feed.position.groups) this.#routing.places.explained(group, index);
     return { items, hasGap };
   }
@@ -265,14 +265,14 @@ export class Dispatcher {
   }
 
   #isWanted(): boolean {
-    const nowMs = this.#routing.waits.nowMs();
+    const nowMs = this.#routing.waits.monotonicMs();
     if (this.#members.size > 0 || this.#listeners.size > 0) this.#wantedAtMs = nowMs;
     return nowMs - this.#wantedAtMs < BOOKMARK_MS;
   }
 
   #nextTickMs(): number {
     const [first] = this.#members.values();
-    return first === undefined ? this.#routing.waits.nowMs() + BOOKMARK_MS : Math.ceil(first.dueMs / TICK_MS) * TICK_MS;
+    return first === undefined ? this.#routing.waits.monotonicMs() + BOOKMARK_MS : Math.ceil(first.dueMs / TICK_MS) * TICK_MS;
   }
 
   async #step(
@@ -301,11 +301,11 @@ export class Dispatcher {
     if (this.#woken.size > 0) await this.#each([...this.#woken], end, () => null);
     const due: Member[] = [];
     // Bookmarks wait for their tick. Otherwise each write would send those that have become due, just when its client wants to read.
-    const tickMs = Math.floor(waits.nowMs() / TICK_MS) * TICK_MS;
+    const tickStartMs = Math.floor(waits.monotonicMs() / TICK_MS) * TICK_MS;
     for (const [member, known] of this.#members) {
-      if (known.dueMs > tickMs) break;
+      if (known.dueMs > tickStartMs) break;
       due.push(member);
-      known.dueMs = tickMs + BOOKMARK_MS;
+      known.dueMs = tickStartMs + BOOKMARK_MS;
       this.#members.delete(member);
       this.#members.set(member, known);
     }

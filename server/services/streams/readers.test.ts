@@ -4,7 +4,7 @@ import { Readers } from './readers.ts';
 
 test('a reader is counted once, by what its furthest stream was told, and forgotten some time after it has gone', () => {
   let now = 0;
-  const readers = new Readers({ tickMs: () => now, nowMs: () => now }, 'n');
+  const readers = new Readers({ monotonicMs: () => now, wallMs: () => now }, 'n');
   const first = readers.follow('shop/1', { namespace: 'shop', subtree: false });
   const second = readers.follow('shop/1', { namespace: null, subtree: true });
   first.told('1:4');

@@ -121,8 +121,8 @@ export class Readers {
     }
   };
 
-  readonly #tickMs: () => number;
-  readonly #nowMs: () => number;
+  readonly #monotonicMs: () => number;
+  readonly #wallMs: () => number;
   readonly #start: string;
   readonly #rows = new Map<string, Row>();
   readonly #byTopic = new Map<string, Set<Row>>();
@@ -131,9 +131,9 @@ export class Readers {
   #changes = 0;
 
   /** @param start random text that distinguishes this process from earlier ones */
-  constructor({ tickMs, nowMs }: Pick<Sources, 'tickMs' | 'nowMs'>, start: string) {
-    this.#nowMs = nowMs;
-    this.#tickMs = tickMs;
+  constructor({ monotonicMs, wallMs }: Pick<Sources, 'monotonicMs' | 'wallMs'>, start: string) {
+    this.#wallMs = wallMs;
+    this.#monotonicMs = monotonicMs;
     this.#start = start;
   }
 
@@ -177,7 +177,7 @@ export class Readers {
     const row = this.#row(name, { namespace, subtree: false, prefix: '' });
     [row.keys, row.pinned] = [bounded(keys), older];
     if (state.length === 0 && (row.has.length > 0 || row.reports.length === 0)) {
-      [row.has, row.reports] = [[], [{ state, atMs: this.#nowMs() }]];
+      [row.has, row.reports] = [[], [{ state, atMs: this.#wallMs() }]];
       this.#changes++;
     }
     this.#advance(row, 'has', state);
@@ -237,7 +237,7 @@ export class Readers {
   }
 
   #see(row: Row): void {
-    row.seenAtMs = this.#tickMs();
+    row.seenAtMs = this.#monotonicMs();
     this.#gone.delete(row);
     if (row.open === 0) this.#gone.add(row);
   }
@@ -272,17 +272,17 @@ export class Readers {
   }
 
   #advance(row: Row, which: 'told' | 'has', state: Token): void {
-    if (which === 'has') row.reportedAtMs = this.#nowMs();
+    if (which === 'has') row.reportedAtMs = this.#wallMs();
     const before = row[which];
     const after = merge(before, state);
     if (formatToken(after) === formatToken(before)) return;
     row[which] = after;
-    if (which === 'has' && row.reports.push({ state: after, atMs: this.#nowMs() }) > REPORTS_MAX) row.reports.splice(2, 1);
+    if (which === 'has' && row.reports.push({ state: after, atMs: this.#wallMs() }) > REPORTS_MAX) row.reports.splice(2, 1);
     this.#changes++;
   }
 
   #forget(): void {
-    const nowMs = this.#tickMs();
+    const nowMs = this.#monotonicMs();
     for (const row of this.#gone) {
       if (nowMs - row.seenAtMs < GONE_MS && this.#rows.size <= ROWS_MAX) break;
       this.#gone.delete(row);

@@ -13,15 +13,15 @@ type Listener = (status: ClusterStatus) => void;
 
 export class StatusFeed {
   readonly #engine: Engine;
-  readonly #tickMs: () => number;
+  readonly #monotonicMs: () => number;
   readonly #listeners = new Set<Listener>();
   #timer: NodeJS.Timeout | null = null;
   #asking = false;
   #last: { readonly text: string; readonly atMs: number } | null = null;
 
-  constructor(engine: Engine, tickMs: () => number) {
+  constructor(engine: Engine, monotonicMs: () => number) {
     this.#engine = engine;
-    this.#tickMs = tickMs;
+    this.#monotonicMs = monotonicMs;
   }
 
   subscribe(listener: Listener): () => void {
@@ -44,7 +44,7 @@ export class StatusFeed {
     try {
       const status = await this.#engine.status();
       const text = JSON.stringify(status);
-      const nowMs = this.#tickMs();
+      const nowMs = this.#monotonicMs();
       if (this.#last !== null && this.#last.text === text && nowMs - this.#last.atMs < REPEAT_MS) return;
       this.#last = { text, atMs: nowMs };
       for (const listener of this.#listeners) listener(status);

@@ -4,12 +4,12 @@
 const [ITERATION_MS, TURNS_MAX] = [2, 64];
 
 export class Turns {
-  readonly #tickMs: () => number;
+  readonly #monotonicMs: () => number;
   readonly #waiting = new Set<() => void>();
   #isScheduled = false;
 
-  constructor(tickMs: () => number) {
-    this.#tickMs = tickMs;
+  constructor(monotonicMs: () => number) {
+    this.#monotonicMs = monotonicMs;
   }
 
   /** Resolves in the order of the calls. The turn lasts until the caller waits for anything but a promise that is settled. */
@@ -26,7 +26,7 @@ export class Turns {
     let endMs: number | null = null;
     // Promises are settled after each callback, so the next one sees how long the turn took.
     const begin = (): void => {
-      const nowMs = this.#tickMs();
+      const nowMs = this.#monotonicMs();
       endMs ??= nowMs + ITERATION_MS;
       const [next] = this.#waiting;
       if (next === undefined || nowMs >= endMs) return;

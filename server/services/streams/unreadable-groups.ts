@@ -85,7 +85,7 @@ export class UnreadableGroups {
     for (const [group, outage] of this.#outages) {
       const isLive = map.groups.includes(group);
       if (isLive && outage.read === null) {
-        if (waits.nowMs() >= outage.nextProbeMs) void this.#probe(group, outage);
+        if (waits.monotonicMs() >= outage.nextProbeMs) void this.#probe(group, outage);
         continue;
       }
       if (isLive && outage.read !== null) returned.push(outage.read);
@@ -121,7 +121,7 @@ export class UnreadableGroups {
       outage.error = errorOf(error);
     }
     outage.probing = null;
-    outage.nextProbeMs = this.#routing.waits.nowMs() + PROBE_EVERY_MS;
+    outage.nextProbeMs = this.#routing.waits.monotonicMs() + PROBE_EVERY_MS;
   }
 
   async #read(group: string): Promise<ReadResult<unknown>> {

@@ -94,7 +94,7 @@ async function currentEntry(
   if (current === null) return null;
   const { group } = written;
   const entry = stateToEntry(group, namespace, current);
-  const maxWaitMs = Math.max(0, Math.min(CURRENT_WAIT_MS, written.deadlineMs - sources.tickMs()));
+  const maxWaitMs = Math.max(0, Math.min(CURRENT_WAIT_MS, written.deadlineMs - sources.monotonicMs()));
   const { term, index } = current.position;
   const token = [{ history: null, group: current.group ?? group, term: BigInt(term), index: BigInt(index) }];
   const reaching: Call = { ...call, consistency: { token, mode: 'read-your-writes', maxWaitMs, onTimeout: 'fail', node: null } };

@@ -39,7 +39,7 @@ export function writeDeadline(services: Services, call: WriteCall): number {
   const waitMs = call.consistency.maxWaitMs ?? services.settings.writeDeadlineMs;
   if (waitMs === 0)
     throw new ServiceError('invalid-parameter', 'X-Confman-Max-Wait is 0s: a write has to wait for a quorum, so allow more, at most 30s');
-  return services.sources.tickMs() + waitMs;
+  return services.sources.monotonicMs() + waitMs;
 }
 
 /**
@@ -75,7 +75,7 @@ export async function writeCommand(
       idempotency: keyId === null ? idempotency : encryptIdempotency(services, keyId, idempotency),
       body: inTermsOf(group, keyId === null ? body : await encryptBody(services, call, keyId, body)),
     };
-    const timeoutMs = Math.max(1, deadlineMs - sources.tickMs());
+    const timeoutMs = Math.max(1, deadlineMs - sources.monotonicMs());
     const options = { timeoutMs, forward: call.write.forward, frees, after };
     const outcome = await propose(services, place, command, options, call, deadlineMs);
     if (outcome.kind === 'key-changed') {
@@ -166,8 +166,8 @@ function namedFrom<P extends Precondition>(group: string, conditioned: P): P {
   return { ...conditioned, ifMatch: { term: ifMatch.term, index: ifMatch.index } };
 }
 
-function generateKey({ nowMs, randomBytes }: Services['sources']): string {
-  const time = Math.max(0, Math.trunc(nowMs())).toString(16).padStart(12, '0');
+function generateKey({ wallMs, randomBytes }: Services['sources']): string {
+  const time = Math.max(0, Math.trunc(wallMs())).toString(16).padStart(12, '0');
   return `auto-${time}-${Buffer.from(randomBytes(GENERATED_KEY_BYTES)).toString('hex')}`;
 }
 

@@ -18,14 +18,14 @@ export interface ExpiringKeys {
 }
 
 /** Reads every key, and leaves out personal access tokens, which only their owners can replace. @returns null if there is none */
-export function readExpiringKeys({ sqlite }: Connection, nowMs: number): ExpiringKeys | null {
+export function readExpiringKeys({ sqlite }: Connection, wallMs: number): ExpiringKeys | null {
   const found = sqlite
     .prepare(
       `SELECT count(*) AS count, min(expires_at_ms) AS firstMs FROM api_keys
-       WHERE expires_at_ms > @nowMs AND revoked_at_ms IS NULL AND person IS NULL
-         AND last_used_at_ms > @nowMs - @usedMs AND expires_at_ms - created_at_ms > @lifeMs
-         AND expires_at_ms - @nowMs <= min(@warningMs, (expires_at_ms - created_at_ms) / @lifeParts)`,
+       WHERE expires_at_ms > @wallMs AND revoked_at_ms IS NULL AND person IS NULL
+         AND last_used_at_ms > @wallMs - @usedMs AND expires_at_ms - created_at_ms > @lifeMs
+         AND expires_at_ms - @wallMs <= min(@warningMs, (expires_at_ms - created_at_ms) / @lifeParts)`,
     )
-    .get({ ...LIMITS, nowMs }) as ExpiringKeys;
+    .get({ ...LIMITS, wallMs }) as ExpiringKeys;
   return found.count === 0 ? null : found;
 }

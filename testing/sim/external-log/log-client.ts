@@ -105,7 +105,7 @@ export class LogClient {
       node.run(() =>
         host.propose(DEFAULT_GROUP, {
           bytes,
-          deadlineMs: node.nowMs() + 0.8 * PATIENCE_MS,
+          deadlineMs: node.monotonicMs() + 0.8 * PATIENCE_MS,
           forward: 'always',
           frees: false,
           forwarded: false,
@@ -154,7 +154,7 @@ export class LogClient {
         if (mode !== 'linearizable') return look(floor, end);
         node.run(() =>
           host.readIndex(DEFAULT_GROUP, {
-            deadlineMs: node.nowMs() + 0.8 * PATIENCE_MS,
+            deadlineMs: node.monotonicMs() + 0.8 * PATIENCE_MS,
             settle: (outcome) => {
               if (outcome.kind === 'ok') look(Math.max(floor, outcome.index), end);
               else end(() => undefined);

@@ -83,8 +83,8 @@ export class LogSimNode {
   }
 
   /** Monotonic, as the process sees it. */
-  nowMs(): number {
-    return this.#process?.runtime.nowMs() ?? 0;
+  monotonicMs(): number {
+    return this.#process?.runtime.monotonicMs() ?? 0;
   }
 
   /** Hands something to the process as another thread would: it takes it up when it runs. */
@@ -106,7 +106,7 @@ export class LogSimNode {
       url: `http://${name}`,
       clusterName: 'sim',
       version: '0',
-      tickMs: 100,
+      tickIntervalMs: 100,
       staleAfterMs: 1000,
       readyLagEntriesMax: 100,
       seedKeyHash: 'ab'.repeat(32),
@@ -120,7 +120,14 @@ export class LogSimNode {
       comparing: { hashes: hashesOf(this.disk), everyMs: 900 },
       clockStore: this.#clockDisk,
       createTransport: (handlers) => {
-        box.transport = new SimTransport({ name, network, handlers, lifeline, nowMs: () => runtime.nowMs(), onSent: () => undefined });
+        box.transport = new SimTransport({
+          name,
+          network,
+          handlers,
+          lifeline,
+          monotonicMs: () => runtime.monotonicMs(),
+          onSent: () => undefined,
+        });
         return box.transport;
       },
       logger: (level, event, fields) => {
@@ -154,7 +161,7 @@ export class LogSimNode {
     const random = this.#random;
     const [offsetMs, drift] = [random.between(0, 1e6), random.between(0.99, 1.01)];
     return {
-      nowMs: () => offsetMs + scheduler.nowMs * drift,
+      monotonicMs: () => offsetMs + scheduler.nowMs * drift,
       wallMs: () => Math.floor(WALL_START_MS + scheduler.nowMs + this.wallSkewMs),
       random: () => random.next(),
       // Other input may come first at times, so that nothing relies on it.

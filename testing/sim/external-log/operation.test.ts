@@ -79,7 +79,7 @@ class World {
 
   async write(through: LogSimNode): Promise<string> {
     let outcome = 'pending';
-    const proposal = { bytes, deadlineMs: through.nowMs() + 4_000, forward: 'always', frees: false, forwarded: false } as const;
+    const proposal = { bytes, deadlineMs: through.monotonicMs() + 4_000, forward: 'always', frees: false, forwarded: false } as const;
     through.node?.propose(DEFAULT_GROUP, { ...proposal, settle: ({ kind }) => void (outcome = kind) });
     await this.pass(5_000);
     return outcome;

@@ -25,13 +25,13 @@ export class Gateway {
   readonly reads: Routing['reads'];
 
   constructor(node: SimNode, life: ConsensusNode, { progress, failed }: GatewayEvents) {
-    const tickMs = (): number => node.nowMs();
+    const monotonicMs = (): number => node.monotonicMs();
     this.engine = new SimEngine(node, life);
     const access = createRouting(
       this.engine.whole,
       { defaultConsistency: 'eventual', waitersMax: 100, readCacheBytes: 2 ** 20, staleMsMax: 0 },
-      tickMs,
-      valueGate(new ReadAudit(this.engine.whole, tickMs)),
+      monotonicMs,
+      valueGate(new ReadAudit(this.engine.whole, monotonicMs)),
     );
     this.map = access.map;
     this.reads = access.reads;
@@ -39,7 +39,7 @@ export class Gateway {
     const remote = { isHere: () => true } as Pick<RemoteGroups, 'isHere'> as RemoteGroups;
     const stopping = new AbortController().signal;
     const driver = new ShardJob({
-      ports: new EngineGroupClient({ engine: this.engine.whole, lag: access.lag, remote, tickMs, stopping }),
+      ports: new EngineGroupClient({ engine: this.engine.whole, lag: access.lag, remote, monotonicMs, stopping }),
       onProgress: progress,
       onRetired: () => undefined,
       onFailure: (_move, error) => failed(error),

@@ -73,7 +73,7 @@ export class SimEngine implements Pick<
       this.#run(() =>
         this.#life.propose(group, {
           bytes,
-          deadlineMs: this.#node.nowMs() + timeoutMs,
+          deadlineMs: this.#node.monotonicMs() + timeoutMs,
           forward,
           frees,
           forwarded: false,
@@ -85,16 +85,16 @@ export class SimEngine implements Pick<
 
   readIndex(group: string, { timeoutMs }: WaitOptions): Promise<ReadIndexOutcome> {
     return new Promise((resolve) => {
-      this.#run(() => this.#life.readIndex(group, { deadlineMs: this.#node.nowMs() + timeoutMs, settle: resolve }));
+      this.#run(() => this.#life.readIndex(group, { deadlineMs: this.#node.monotonicMs() + timeoutMs, settle: resolve }));
     });
   }
 
   waitApplied(group: string, index: number, { timeoutMs }: WaitOptions): Promise<WaitOutcome> {
-    const deadlineMs = this.#node.nowMs() + timeoutMs;
+    const deadlineMs = this.#node.monotonicMs() + timeoutMs;
     return new Promise((resolve) => {
       const look = (): void => {
         if (this.view(group).appliedIndex >= index) resolve({ kind: 'applied' });
-        else if (this.#node.nowMs() >= deadlineMs) resolve({ kind: 'timeout' });
+        else if (this.#node.monotonicMs() >= deadlineMs) resolve({ kind: 'timeout' });
         else this.#run(look, LOOK_MS);
       };
       look();

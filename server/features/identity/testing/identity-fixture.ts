@@ -55,7 +55,7 @@ export class IdentityFixture {
     this.apis = startTestApis({
       nodes: ['n1', 'n2'],
       settings: { oidc, trustedIssuersFile: join(this.#folder, 'issuers.json'), sessionMs: HOUR_MS, ...settings },
-      sources: { ...SYSTEM_SOURCES, nowMs: () => Date.now() + this.laterMs, tickMs: () => performance.now() + this.laterMs },
+      sources: { ...SYSTEM_SOURCES, wallMs: () => Date.now() + this.laterMs, monotonicMs: () => performance.now() + this.laterMs },
     });
     this.apis.cluster.append({
       level: 1,

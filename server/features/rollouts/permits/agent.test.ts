@@ -9,7 +9,7 @@ test('a coordinator up to 0.4.0 gets no report of availability, which it would t
     received.push(...asks.map(([, { status }]) => status));
     return Promise.resolve({ epoch: 'e', verdicts: asks.map(([id]) => [id, 'granted']) });
   };
-  const ports = { id: 'n1', hasLeader: () => true, isHeld: () => false, tickMs: () => 0, openMax: 10, onChange: () => undefined };
+  const ports = { id: 'n1', hasLeader: () => true, isHeld: () => false, monotonicMs: () => 0, openMax: 10, onChange: () => undefined };
   const agent = new PermitAgent({ ...ports, send, stopping: stopping.signal });
   const request = async (status: Ask['status'], sequence: number): Promise<string> => {
     const ask = { instance: 'i', name: 'web-1', callerId: 'k', service: 'web', values: 'new', claims: [], status, sequence };

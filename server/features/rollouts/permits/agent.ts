@@ -26,7 +26,7 @@ export interface AgentPorts {
   readonly hasLeader: () => boolean;
   /** Whether this node's replica has a hold that stops the switch. */
   readonly isHeld: (ask: Ask) => boolean;
-  readonly tickMs: () => number;
+  readonly monotonicMs: () => number;
   readonly stopping: AbortSignal;
   readonly openMax: number;
   /** Called when an instance has begun or stopped to wait. */
@@ -139,15 +139,15 @@ export class PermitAgent {
   }
 
   async #run(): Promise<void> {
-    const { tickMs, stopping, hasLeader } = this.#ports;
+    const { monotonicMs, stopping, hasLeader } = this.#ports;
     this.#isRunning = true;
-    for (let contactMs = tickMs(), reviewMs = contactMs; this.#pending.size + this.#unsent.size > 0 && !stopping.aborted;) {
+    for (let contactMs = monotonicMs(), reviewMs = contactMs; this.#pending.size + this.#unsent.size > 0 && !stopping.aborted;) {
       const hasContact = await this.#exchange();
-      if (hasContact) contactMs = tickMs();
-      else if (tickMs() - contactMs >= CONTACT_MS && !hasLeader())
+      if (hasContact) contactMs = monotonicMs();
+      else if (monotonicMs() - contactMs >= CONTACT_MS && !hasLeader())
         for (const { ask, settle } of this.#pending.values()) if (isWaiting(ask)) settle(null);
-      if (tickMs() - reviewMs >= REVIEW_MS) {
-        reviewMs = tickMs();
+      if (monotonicMs() - reviewMs >= REVIEW_MS) {
+        reviewMs = monotonicMs();
         void this.#review();
       }
       await new Promise((resolve) => void setTimeout(resolve, hasContact ? BATCH_MS : POLL_MS));

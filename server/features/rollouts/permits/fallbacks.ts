@@ -6,13 +6,13 @@ import type { InstanceCondition } from '../../../../lib/contract/schemas/restart
 const ROWS_MAX = 20_000;
 
 export class Fallbacks {
-  readonly #tickMs: () => number;
+  readonly #monotonicMs: () => number;
   readonly #onChange: () => void;
   /** The oldest report first. */
   readonly #rows = new Map<string, { readonly row: InstanceCondition; readonly atMs: number }>();
 
-  constructor(tickMs: () => number, onChange: () => void) {
-    this.#tickMs = tickMs;
+  constructor(monotonicMs: () => number, onChange: () => void) {
+    this.#monotonicMs = monotonicMs;
     this.#onChange = onChange;
   }
 
@@ -26,12 +26,12 @@ export class Fallbacks {
     if (failure === undefined && this.#rows.size === 0) return;
     const key = `${namespace} ${name}`;
     if (this.#rows.delete(key) !== (failure !== undefined)) this.#onChange();
-    if (failure !== undefined) this.#rows.set(key, { row: { namespace, name, condition: 'fallback', failure }, atMs: this.#tickMs() });
+    if (failure !== undefined) this.#rows.set(key, { row: { namespace, name, condition: 'fallback', failure }, atMs: this.#monotonicMs() });
     this.#forget();
   }
 
   #forget(): void {
-    const oldestMs = this.#tickMs() - SILENT_MS;
+    const oldestMs = this.#monotonicMs() - SILENT_MS;
     for (const [key, { atMs }] of this.#rows) {
       if (atMs > oldestMs && this.#rows.size <= ROWS_MAX) break;
       this.#rows.delete(key);

@@ -61,7 +61,7 @@ export class PermitJob {
     if (term === null) return null;
     for (const [, { values, claims }] of batch.asks)
       for (const { namespace, kind } of claims) if (kind === 'write' || kind === 'rollback') void this.#mark(term, namespace, values);
-    const verdicts = term.coordinator.exchange(batch, sources.tickMs());
+    const verdicts = term.coordinator.exchange(batch, sources.monotonicMs());
     this.#store(term);
     return { epoch: `${engine.nodeId} ${term.term}`, verdicts };
   }
@@ -79,7 +79,7 @@ export class PermitJob {
     const term = this.#current() ?? (await this.#begin());
     if (term === null) return false;
     const { coordinator, dueMs } = term;
-    const nowMs = this.#parts.sources.tickMs();
+    const nowMs = this.#parts.sources.monotonicMs();
     coordinator.tick(nowMs);
     for (const [task, atMs] of dueMs) if (atMs <= nowMs) dueMs.delete(task);
     const { namespaces, holds } = coordinator;
@@ -108,7 +108,7 @@ export class PermitJob {
     // After this read, the replica has every hold of earlier leaders.
     if ((await this.#ports.readLatest(CLUSTER_GROUP, { type: 'guard' })) === null) return null;
     // The log begins after index 1, so the leader that wrote the next entry has had no predecessor.
-    const coordinator = new Coordinator(sources.tickMs(), engine.termAt(CLUSTER_GROUP, 2) === term ? 0 : GRACE_MS);
+    const coordinator = new Coordinator(sources.monotonicMs(), engine.termAt(CLUSTER_GROUP, 2) === term ? 0 : GRACE_MS);
     this.#term = { term, coordinator, marks: new Map(), dueMs: new Map(), commonIndex: -1 };
     return this.#current();
   }
@@ -119,7 +119,7 @@ export class PermitJob {
     dueMs.set(task, Infinity);
     void work()
       .catch((error: unknown) => void (this.#failure = { error }))
-      .then(() => dueMs.set(task, this.#parts.sources.tickMs() + pauseMs));
+      .then(() => dueMs.set(task, this.#parts.sources.monotonicMs() + pauseMs));
   }
 
   async #count({ coordinator }: Term, namespace: string): Promise<void> {

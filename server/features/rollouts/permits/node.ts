@@ -66,7 +66,7 @@ export class RestartNode {
   /** @param onChange called when the condition of an instance has changed */
   constructor(parts: ConstructorParameters<typeof PermitJob>[0], openMax: number, stopping: AbortSignal, onChange: () => void) {
     const { engine, sources } = parts;
-    const { tickMs } = sources;
+    const { monotonicMs } = sources;
     const send = async (batch: Batch): Promise<BatchResponse | null> => {
       const { leader } = engine.view(CLUSTER_GROUP);
       return leader === null ? null : this.#ask<BatchResponse>(leader.node, PERMITS_METHOD, batch);
@@ -79,11 +79,11 @@ export class RestartNode {
     const id = `${engine.nodeId} ${Buffer.from(sources.randomBytes(6)).toString('hex')}`;
     this.#engine = engine;
     this.#stopping = stopping;
-    this.agent = new PermitAgent({ id, send, hasLeader, isHeld, tickMs, stopping, openMax, onChange });
+    this.agent = new PermitAgent({ id, send, hasLeader, isHeld, monotonicMs, stopping, openMax, onChange });
     this.job = new PermitJob(parts, stopping);
     parts.instances.conditionsOf = (namespace) =>
       this.job.conditions((one) => one === namespace || parts.rules.sources(one).includes(namespace));
-    this.fallbacks = new Fallbacks(tickMs, onChange);
+    this.fallbacks = new Fallbacks(monotonicMs, onChange);
     this.methods = [
       nodeMethod(PERMITS_METHOD, (batch) => this.job.exchange(batch as Batch)),
       nodeMethod(RESTARTS_METHOD, (selector) => this.local(selector as Selector)),

@@ -40,7 +40,12 @@ class World {
 
   constructor(seed: number, kind: Claim['kind'], loss: number) {
     [this.#seed, this.#kind, this.#loss] = [Math.imul(seed, 0x9e_37_79_b1), kind, loss];
-    const ports = { send: async (batch: Batch) => this.#send(batch), tickMs: () => Date.now(), openMax: 100, onChange: () => undefined };
+    const ports = {
+      send: async (batch: Batch) => this.#send(batch),
+      monotonicMs: () => Date.now(),
+      openMax: 100,
+      onChange: () => undefined,
+    };
     const replica = { hasLeader: () => this.#coordinator !== null, isHeld: () => this.holds.length > 0 };
     this.agents = ['n1', 'n2'].map((id) => new PermitAgent({ ...ports, ...replica, id, stopping: this.stopping.signal }));
     setInterval(() => this.#step(), 500);

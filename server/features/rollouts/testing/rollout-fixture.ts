@@ -77,7 +77,7 @@ export function rolloutFixture(options: TestApiOptions = {}): (policy?: object) 
   const reviewed = reviewFixture({
     ...options,
     runsJobs: true,
-    sources: { ...SYSTEM_SOURCES, tickMs: () => performance.now() + skippedMs },
+    sources: { ...SYSTEM_SOURCES, monotonicMs: () => performance.now() + skippedMs },
   });
   const beds: RolloutFixture[] = [];
   afterEach(async () => {

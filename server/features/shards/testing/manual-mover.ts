@@ -70,7 +70,7 @@ export class ShardJob {
         },
         read: async (of, query) => node.read(of, query),
         readLatest: async (of, query) => node.read(of, query),
-        nowMs: () => 0,
+        monotonicMs: () => 0,
       },
       group,
     );

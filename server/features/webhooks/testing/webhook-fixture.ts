@@ -12,10 +12,14 @@ export const HOOK = `${HOOKS}/hook`;
 /** Call at the top of a test file. */
 export function webhookFixture() {
   /** How far the clocks of the nodes are ahead. */
-  const ahead = { wallMs: 0, tickMs: 0 };
+  const ahead = { wallMs: 0, monotonicMs: 0 };
   const bed = shardsFixture(() => {
     ahead.wallMs = 0;
-    const sources = { ...SYSTEM_SOURCES, nowMs: () => Date.now() + ahead.wallMs, tickMs: () => performance.now() + ahead.tickMs };
+    const sources = {
+      ...SYSTEM_SOURCES,
+      wallMs: () => Date.now() + ahead.wallMs,
+      monotonicMs: () => performance.now() + ahead.monotonicMs,
+    };
     return { runsJobs: true, sources, settings: { webhookAllow: ['127.0.0.1'] } };
   });
 
@@ -38,7 +42,7 @@ export function webhookFixture() {
     return until(
       'the progress is recorded',
       async () => {
-        ahead.tickMs += 1_000;
+        ahead.monotonicMs += 1_000;
         const hook = (await bed().api.get(HOOK)).json as Webhook;
         return holds(hook) && hook;
       },

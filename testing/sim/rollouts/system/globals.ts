@@ -23,7 +23,7 @@ const timeout = (callback: Callback, ms = 1, ...args: unknown[]): Timer => after
 const immediate = (callback: Callback, ...args: unknown[]): Timer => after(0, callback, args);
 const clear = (timer?: Timer | null): void => timer?.cancel();
 const nextTick = (callback: Callback): void => queueMicrotask(callback);
-const tickMs = (): number => kernel().nowMs;
+const monotonicMs = (): number => kernel().nowMs;
 const wallMs = (): number => EPOCH_MS + kernel().nowMs;
 const random = (): number => kernel().current.random.next();
 const randomValues = (bytes: Uint8Array): Uint8Array => bytes.map(() => kernel().current.random.int(256));
@@ -56,7 +56,7 @@ export {
   nextTick as 'process.nextTick',
   on as 'process.on',
   off as 'process.off',
-  tickMs as 'performance.now',
+  monotonicMs as 'performance.now',
   wallMs as 'Date.now',
   random as 'Math.random',
   randomValues as 'crypto.getRandomValues',

@@ -137,7 +137,7 @@ export class Consul {
   async #wait(read: KvRead, confirmed: readonly string[], gone: AbortSignal): Promise<void> {
     const served = this.#served;
     const { index, waitMs } = read.parameters;
-    const sinceMs = served.waits.nowMs();
+    const sinceMs = served.waits.monotonicMs();
     await served.loaded(served.namespaces[0] ?? '', sinceMs + MAX_WAIT_MS_DEFAULT, gone);
     if (index !== null) this.#paths.exceed(index);
     const isNews = (): boolean => index === null || index >= ADOPTED_MAX || this.#paths.find(read).index > index;
@@ -148,7 +148,7 @@ export class Consul {
   /** Only the served state has indexes, so a confirmed read waits until that is the latest one. */
   async #confirm(namespace: string, gone: AbortSignal): Promise<void> {
     const served = this.#served;
-    const deadlineMs = served.waits.nowMs() + MAX_WAIT_MS_DEFAULT;
+    const deadlineMs = served.waits.monotonicMs() + MAX_WAIT_MS_DEFAULT;
     const view = await served.reach(namespace, 'linearizable', '0:0', deadlineMs, gone);
     while (served.isBehind(view))
       if (!(await served.changed(deadlineMs, gone)))

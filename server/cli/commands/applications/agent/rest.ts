@@ -185,7 +185,7 @@ export class Rest {
     const served = this.#served;
     const known = request.headers['if-none-match'];
     const waitMs = longPollMs(request);
-    const sinceMs = served.waits.nowMs();
+    const sinceMs = served.waits.monotonicMs();
     for (;;) {
       const before = served.snapshots;
       const state = await served.read(namespace, consistency, gone);

@@ -159,7 +159,7 @@ export class Served {
     const maxWaitMs = consistency.maxWaitMs ?? MAX_WAIT_MS_DEFAULT;
     if (state !== null && (token === null || satisfies(state, token))) return this.#align(state, maxWaitMs);
     checkWait(mode, maxWaitMs);
-    const deadlineMs = this.waits.nowMs() + maxWaitMs;
+    const deadlineMs = this.waits.monotonicMs() + maxWaitMs;
     return this.#wait(namespace, mode, token, deadlineMs, gone()).then(async (one) => this.#align(one, this.waits.restMs(deadlineMs)));
   }
 
