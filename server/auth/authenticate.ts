@@ -1,5 +1,6 @@
 /** Finds out who sends a request: an API key, a workload with a token, or a person or key with a session. */
 import type { LogPosition } from '../../lib/contract/model.ts';
+import type { WallMs } from '../clock/clock.ts';
 import type { ApiKeyRow } from '../state/types.ts';
 import type { KeyTable } from './key-table.ts';
 import type { People, PersonFound } from './people.ts';
@@ -57,7 +58,7 @@ export interface AuthenticatorOptions {
   readonly clusterId: () => string | null;
   /** Applied position of the group with keys, people and rules. */
   readonly applied: () => LogPosition;
-  readonly wallMs: () => number;
+  readonly wallMs: () => WallMs;
   /** Called each time a key is used. */
   readonly used: (keyId: string) => void;
 }

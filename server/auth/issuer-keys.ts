@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { type CryptoKey, type JSONWebKeySet, type JWK, type JWSHeaderParameters, createLocalJWKSet, errors } from 'jose';
+import type { MonotonicMs } from '../clock/clock.ts';
 import type { TrustedIssuer } from './trusted-issuers.ts';
 import { isTrustworthyUrl } from './trustworthy-url.ts';
 
@@ -35,7 +36,7 @@ function fingerprint({ kid, n, e, x, y }: JWK): string {
 
 export class IssuerKeys {
   readonly #source: Source;
-  readonly #monotonicMs: () => number;
+  readonly #monotonicMs: () => MonotonicMs;
   #resolve = createLocalJWKSet({ keys: [] });
   /** Key ids by the fingerprint of each published key. */
   #published: ReadonlyMap<string, string | undefined> = new Map();
@@ -44,7 +45,7 @@ export class IssuerKeys {
   #fetching: Promise<void> | null = null;
   #failure: KeysUnavailable | null = null;
 
-  constructor(source: Source, monotonicMs: () => number) {
+  constructor(source: Source, monotonicMs: () => MonotonicMs) {
     this.#source = source;
     this.#monotonicMs = monotonicMs;
   }

@@ -1,4 +1,5 @@
 /** Collects when API keys were last used. The times are written together now and then, so that no use needs its own write. */
+import type { WallMs } from '../clock/clock.ts';
 
 /** Minimum time between two written uses of a key. */
 const WRITTEN_AGAIN_AFTER_MS = 10 * 60_000;
@@ -10,11 +11,11 @@ export interface KeyUse {
 }
 
 export class KeyUsage {
-  readonly #wallMs: () => number;
+  readonly #wallMs: () => WallMs;
   readonly #fresh = new Map<string, number>();
   readonly #written = new Map<string, number>();
 
-  constructor(wallMs: () => number) {
+  constructor(wallMs: () => WallMs) {
     this.#wallMs = wallMs;
   }
 

@@ -1,5 +1,6 @@
 /** Slows down the guessing of one account's password: the delay doubles with each consecutive failure. */
 import { backoffMs } from '../../lib/kernel/backoff.ts';
+import type { MonotonicMs } from '../clock/clock.ts';
 
 const FREE_FAILURES = 10;
 const FIRST_DELAY_MS = 60_000;
@@ -22,7 +23,7 @@ export class PasswordBackoff {
    *
    * @returns milliseconds to wait; 0 if the attempt may go on, Infinity if the password has to be reset
    */
-  attempt(account: string, secretIndex: number, nowMs: number): number {
+  attempt(account: string, secretIndex: number, nowMs: MonotonicMs): number {
     const known = this.#failures.get(account);
     const { count, atMs } = known?.secretIndex === secretIndex ? known : { count: 0, atMs: nowMs };
     if (count >= FAILURES_MAX) return Infinity;

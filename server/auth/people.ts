@@ -1,4 +1,5 @@
 /** Looks people up in the replicated table. Results are cached until the table may have changed. */
+import type { WallMs } from '../clock/clock.ts';
 import type { Engine } from '../engine/types.ts';
 import type { Claims } from './access-rules.ts';
 
@@ -20,11 +21,11 @@ export interface PersonFound {
 
 export class People {
   readonly #engine: Pick<Engine, 'read' | 'view'>;
-  readonly #wallMs: () => number;
+  readonly #wallMs: () => WallMs;
   readonly #kept = new Map<string, PersonFound | null>();
   #keptAt = -1;
 
-  constructor(engine: Pick<Engine, 'read' | 'view'>, wallMs: () => number) {
+  constructor(engine: Pick<Engine, 'read' | 'view'>, wallMs: () => WallMs) {
     this.#engine = engine;
     this.#wallMs = wallMs;
   }

@@ -4,6 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import * as oidc from 'openid-client';
+import type { MonotonicMs } from '../clock/clock.ts';
 import type { OidcSettings } from './oidc-settings.ts';
 import { type Claims, claimOf } from './access-rules.ts';
 import { ProviderError } from './provider-error.ts';
@@ -53,10 +54,10 @@ export interface Vouched {
 
 export class Provider {
   readonly #settings: OidcSettings;
-  readonly #monotonicMs: () => number;
+  readonly #monotonicMs: () => MonotonicMs;
   #discovered: { readonly metadata: oidc.ServerMetadata; readonly atMs: number } | null = null;
 
-  constructor(settings: OidcSettings, monotonicMs: () => number) {
+  constructor(settings: OidcSettings, monotonicMs: () => MonotonicMs) {
     this.#settings = settings;
     this.#monotonicMs = monotonicMs;
   }

@@ -2,6 +2,7 @@
  * Collects the sign-ins with API keys and the failed ones for the audit. They are written together now and then, because they are no
  * commands themselves.
  */
+import type { MonotonicMs } from '../clock/clock.ts';
 import type { CommandBody } from '../state/types.ts';
 import type { Principal } from './principal.ts';
 
@@ -15,12 +16,12 @@ const REASONS_MAX = 40;
 
 export class SignInBuffer {
   readonly #node: string;
-  readonly #monotonicMs: () => number;
+  readonly #monotonicMs: () => MonotonicMs;
   readonly #byKey = new Map<string, { readonly id: string; readonly name: string; times: number }>();
   readonly #refused = new Map<string, number>();
   #refusalsToldMs: number;
 
-  constructor(node: string, monotonicMs: () => number) {
+  constructor(node: string, monotonicMs: () => MonotonicMs) {
     this.#node = node;
     this.#monotonicMs = monotonicMs;
     this.#refusalsToldMs = monotonicMs();

@@ -1,4 +1,4 @@
-/** Limits failed sign-ins per address and in total, over a sliding window. */
+/** Limits failed sign-ins per address and in total, over a sliding window. All times that one limit gets must be of the same clock. */
 
 const WINDOW_MS = 60_000;
 const FAILURES_PER_ADDRESS_MAX = 10;
@@ -27,22 +27,22 @@ export class SignInLimit {
   readonly #all: number[] = [];
 
   /** Milliseconds until this address may try again; 0 if it may now. */
-  waitMs(address: string, nowMs: number): number {
-    const own = recent(this.#byAddress.get(sourceOf(address)) ?? [], nowMs);
-    return Math.max(untilFree(own, FAILURES_PER_ADDRESS_MAX, nowMs), untilFree(recent(this.#all, nowMs), FAILURES_MAX, nowMs));
+  waitMs(address: string, timeMs: number): number {
+    const own = recent(this.#byAddress.get(sourceOf(address)) ?? [], timeMs);
+    return Math.max(untilFree(own, FAILURES_PER_ADDRESS_MAX, timeMs), untilFree(recent(this.#all, timeMs), FAILURES_MAX, timeMs));
   }
 
   /** Counts a failed attempt. */
-  failed(address: string, nowMs: number): void {
+  failed(address: string, timeMs: number): void {
     const source = sourceOf(address);
-    const own = recent(this.#byAddress.get(source) ?? [], nowMs);
-    own.push(nowMs);
+    const own = recent(this.#byAddress.get(source) ?? [], timeMs);
+    own.push(timeMs);
     // Moves the source to the end of the map, so that the first one is always the one that failed longest ago.
     this.#byAddress.delete(source);
     this.#byAddress.set(source, own);
     const [oldest] = this.#byAddress.keys();
     if (this.#byAddress.size > ADDRESSES_MAX && oldest !== undefined) this.#byAddress.delete(oldest);
-    this.#all.push(nowMs);
+    this.#all.push(timeMs);
     if (this.#all.length > FAILURES_MAX) this.#all.shift();
   }
 
@@ -58,11 +58,11 @@ export class SignInLimit {
   }
 }
 
-function recent(times: readonly number[], nowMs: number): number[] {
-  return times.filter((time) => nowMs - time < WINDOW_MS);
+function recent(times: readonly number[], timeMs: number): number[] {
+  return times.filter((time) => timeMs - time < WINDOW_MS);
 }
 
-function untilFree(times: readonly number[], max: number, nowMs: number): number {
+function untilFree(times: readonly number[], max: number, timeMs: number): number {
   const blocking = times.at(-max);
-  return blocking === undefined ? 0 : Math.max(0, blocking + WINDOW_MS - nowMs);
+  return blocking === undefined ? 0 : Math.max(0, blocking + WINDOW_MS - timeMs);
 }

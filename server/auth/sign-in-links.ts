@@ -1,4 +1,5 @@
 /** Single-use sign-in links. They live in the memory of the node that issued them, so no other node or restart can accept one again. */
+import type { WallMs } from '../clock/clock.ts';
 import type { Principal } from './principal.ts';
 import { hashSecret, mintSecret } from './secret.ts';
 
@@ -10,7 +11,7 @@ export class SignInLinks {
 
   issue(
     principal: Principal,
-    wallMs: number,
+    wallMs: WallMs,
     randomBytes: (count: number) => Uint8Array,
   ): { readonly token: string; readonly expiresAtMs: number } {
     const [oldest = ''] = this.#byHash.keys();
@@ -21,7 +22,7 @@ export class SignInLinks {
   }
 
   /** Uses a link up. Returns who asked for it; null if it is unknown, used or expired. */
-  redeem(token: string, wallMs: number): Principal | null {
+  redeem(token: string, wallMs: WallMs): Principal | null {
     const hash = hashSecret(token);
     const link = this.#byHash.get(hash);
     this.#byHash.delete(hash);

@@ -1,6 +1,7 @@
 /** Reads the file that lists the trusted issuers of workload tokens, again whenever it changes. */
 import { readFileSync, statSync } from 'node:fs';
 import * as z from 'zod';
+import type { MonotonicMs } from '../clock/clock.ts';
 import { isTrustworthyUrl } from './trustworthy-url.ts';
 
 const ClaimValue = z.union([z.string(), z.number(), z.boolean()]);
@@ -49,7 +50,7 @@ export interface TrustedIssuersOptions {
   /** Path of the file; null to trust nobody. */
   readonly file: string | null;
   readonly clientId: string | null;
-  readonly monotonicMs: () => number;
+  readonly monotonicMs: () => MonotonicMs;
   /** Called when the file cannot be used. Its last valid content stays in force. */
   readonly failed: (error: unknown) => void;
 }

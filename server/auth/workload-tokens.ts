@@ -3,6 +3,7 @@
  * Verified tokens are cached until they expire, so a read with a known token needs no promise. Tokens are never logged.
  */
 import { type JWTPayload, type JWTVerifyGetKey, decodeJwt, decodeProtectedHeader, errors, jwtVerify } from 'jose';
+import type { MonotonicMs, WallMs } from '../clock/clock.ts';
 import { type Claims, claimOf, isSame } from './access-rules.ts';
 import { IssuerKeys, KeysUnavailable } from './issuer-keys.ts';
 import { hashSecret } from './secret.ts';
@@ -44,8 +45,8 @@ export interface TokenRefusal {
 
 export interface WorkloadTokensOptions {
   readonly issuers: TrustedIssuers;
-  readonly wallMs: () => number;
-  readonly monotonicMs: () => number;
+  readonly wallMs: () => WallMs;
+  readonly monotonicMs: () => MonotonicMs;
   readonly refused: (refusal: TokenRefusal) => void;
 }
 

@@ -3,6 +3,7 @@
  *
  * A value consists of 48-bit milliseconds and a 16-bit counter. Only leaders make stamps, and every node merges the values that it hears.
  */
+import type { WallMs } from './clock.ts';
 
 export interface ClockValue {
   /** Milliseconds, from 0 to 2^48-1. */
@@ -80,7 +81,7 @@ export class HybridClock {
    * Returns a new stamp: not below the wall clock, above every value given out or merged before, and above `floor`. `floor` is the last
    * stamp in the group's log and is accepted however far ahead it is.
    */
-  stamp(wallMs: number, floor: ClockValue = CLOCK_ZERO): ClockValue {
+  stamp(wallMs: WallMs, floor: ClockValue = CLOCK_ZERO): ClockValue {
     const wall = { ms: Math.max(0, Math.floor(wallMs)), counter: 0 };
     const above = laterOf(laterOf(this.#last, this.#start), floor);
     this.#last = compareClock(wall, above) > 0 ? wall : successor(above);
@@ -88,12 +89,12 @@ export class HybridClock {
   }
 
   /** Returns the value to send along with a message: the later of the wall clock and `last`. Makes no new stamp. */
-  observe(wallMs: number): ClockValue {
+  observe(wallMs: WallMs): ClockValue {
     return laterOf(this.#last, { ms: Math.max(0, Math.floor(wallMs)), counter: 0 });
   }
 
   /** Merges a value from another node or a client, within the limits. */
-  merge(heard: ClockValue, wallMs: number): MergeOutcome {
+  merge(heard: ClockValue, wallMs: WallMs): MergeOutcome {
     const ahead = heard.ms - wallMs;
     if (ahead > this.#limits.maxMs) return 'ignored';
     if (compareClock(heard, this.#last) <= 0) return 'behind';

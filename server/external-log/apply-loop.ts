@@ -3,6 +3,7 @@
  * applied position.
  */
 import { assert } from '../../lib/kernel/assert.ts';
+import type { MonotonicMs } from '../clock/clock.ts';
 import type { Applying, HoldReason } from '../node/node-groups.ts';
 import type { Applied, StateMachine } from '../state/types.ts';
 import type { LogEntry, FetchedLog } from './fetched-log.ts';
@@ -16,7 +17,7 @@ export interface LogApplyLoopOptions {
   readonly machine: StateMachine;
   readonly log: Pick<FetchedLog, 'entries'>;
   /** Returns monotonic time. */
-  readonly monotonicMs: () => number;
+  readonly monotonicMs: () => MonotonicMs;
   readonly applied: (result: Applied) => void;
 }
 

@@ -5,6 +5,7 @@
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { ReplicaJournal } from '../../lib/contract/schemas/journal.ts';
+import type { WallMs } from '../clock/clock.ts';
 import type { ClockValue } from '../clock/hlc.ts';
 import type { HealthCheck, LabState, MemberChange, MetricSample, RelayOutcome, RelayRequest } from '../engine/types.ts';
 import { Checkpointer } from '../node/snapshots/checkpoints.ts';
@@ -170,7 +171,7 @@ export class LogNode implements NodeServices {
     return this.#group.of(group) === null ? null : this.#reports.journal.report();
   }
 
-  wallMs(): number {
+  wallMs(): WallMs {
     return this.#options.runtime.wallMs() + this.#lab.state.clockOffsetMs;
   }
 

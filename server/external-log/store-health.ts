@@ -1,4 +1,5 @@
 /** Observes the calls to the store, to tell why writes fail. Logs when the store is lost and when it is back. */
+import type { MonotonicMs } from '../clock/clock.ts';
 import type { Logger } from '../node/runtime.ts';
 import { type Append, type LogHead, StandbyMissingError, StoreUnreachableError } from './types.ts';
 
@@ -26,14 +27,14 @@ interface FailingAppends {
 }
 
 export class StoreHealth {
-  readonly #monotonicMs: () => number;
+  readonly #monotonicMs: () => MonotonicMs;
   readonly #logger: Logger;
   #headFault: StoreFault | null = null;
   #refusal: string | null = null;
   #appends: FailingAppends | null = null;
   #logged: (StoreFault & { readonly atMs: number }) | null = null;
 
-  constructor(monotonicMs: () => number, logger: Logger) {
+  constructor(monotonicMs: () => MonotonicMs, logger: Logger) {
     this.#monotonicMs = monotonicMs;
     this.#logger = logger;
   }

@@ -1,4 +1,5 @@
 /** Remembers the version at which a job last handled each group, so that an idle job reads nothing from this node's replicas. */
+import type { MonotonicMs } from '../clock/clock.ts';
 
 /** Interval at which a group without a replica on this node counts as changed. */
 const POLL_MS = 1_000;
@@ -9,7 +10,7 @@ type Index = 'appliedIndex' | 'commonIndex';
 export interface ChangeSources {
   readonly engine: { view(group: string): Readonly<Record<Index, number>> };
   readonly remote: { isHere(group: string): boolean };
-  readonly sources: { monotonicMs(): number };
+  readonly sources: { monotonicMs(): MonotonicMs };
 }
 
 export class ChangeDetector {

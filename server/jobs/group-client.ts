@@ -1,4 +1,5 @@
 /** Reads and proposals that a node makes by itself, wherever the replicas of a group are. */
+import type { MonotonicMs } from '../clock/clock.ts';
 import type { ProposeOutcome } from '../engine/types.ts';
 import type { CommandBody, Query, QueryName, ReadAnswer } from '../state/types.ts';
 
@@ -16,5 +17,5 @@ export interface GroupClient {
   /** Reads linearizably; null if that is not possible in time. */
   readLatest<N extends QueryName>(group: string, query: Query<N>): Promise<ReadAnswer<N> | null>;
   /** Monotonic time in milliseconds. */
-  monotonicMs(): number;
+  monotonicMs(): MonotonicMs;
 }

@@ -2,6 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
+import type { WallMs } from '../clock/clock.ts';
 import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { SettingsError } from '../libraries/config/sources.ts';
 
@@ -15,7 +16,7 @@ export function readPublicTls({ certFile, keyFile }: NonNullable<NodeSettings['t
   return { cert: readFileSync(certFile), key: readFileSync(keyFile) };
 }
 
-function validityFault({ validFrom, validTo }: X509Certificate, wallMs: number): string | null {
+function validityFault({ validFrom, validTo }: X509Certificate, wallMs: WallMs): string | null {
   if (Number.isNaN(Date.parse(validFrom) + Date.parse(validTo))) return 'the certificate has a malformed date';
   if (wallMs < Date.parse(validFrom)) return `the certificate is valid only from ${new Date(validFrom).toISOString()}`;
   return wallMs > Date.parse(validTo) ? `the certificate has expired on ${new Date(validTo).toISOString()}` : null;
@@ -28,7 +29,7 @@ export function checkPublicCertificate({ tls }: Pick<NodeSettings, 'tls'>): void
 }
 
 /** Says why clients would refuse the next certificate; null if it is no worse than the current one. A proxy may use other names. */
-export function replacementFault(current: PublicTls, next: PublicTls, advertiseUrl: string, wallMs: number): string | null {
+export function replacementFault(current: PublicTls, next: PublicTls, advertiseUrl: string, wallMs: WallMs): string | null {
   const [before, after] = [new X509Certificate(current.cert), new X509Certificate(next.cert)];
   const host = new URL(advertiseUrl).hostname.replaceAll(/[[\]]/g, '');
   const covers = (one: X509Certificate): boolean => (isIP(host) === 0 ? one.checkHost(host) : one.checkIP(host)) !== undefined;

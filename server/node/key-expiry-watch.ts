@@ -1,5 +1,6 @@
 /** Warns of API keys that are in use and expire soon. It names none, because every reader sees the status. */
 import type { Reason } from '../../lib/contract/cluster.ts';
+import type { WallMs } from '../clock/clock.ts';
 import type { StateMachine } from '../state/types.ts';
 import type { Runtime } from './runtime.ts';
 
@@ -26,7 +27,7 @@ export class KeyExpiryWatch {
   }
 }
 
-function reasonsOf(machine: Pick<StateMachine, 'expiringKeys'>, wallMs: number): readonly Reason[] {
+function reasonsOf(machine: Pick<StateMachine, 'expiringKeys'>, wallMs: WallMs): readonly Reason[] {
   try {
     const found = machine.expiringKeys(wallMs);
     if (found === null) return [];

@@ -1,3 +1,4 @@
+import type { WallMs } from '../clock/clock.ts';
 import { CLOCK_LIMITS, type ClockValue, HybridClock, type MergeOutcome } from '../clock/hlc.ts';
 import { CLOCK_STRETCH_MS, ClockReserve, type ClockStore } from './clock-reserve.ts';
 
@@ -5,12 +6,12 @@ import { CLOCK_STRETCH_MS, ClockReserve, type ClockStore } from './clock-reserve
 export class NodeClock {
   readonly hybrid: HybridClock;
   readonly reserve: ClockReserve;
-  readonly #wallMs: () => number;
+  readonly #wallMs: () => WallMs;
   /** Time of the wall clock at which the greatest value seen was last near it. */
   #nearAtMs: number;
   #ignored = 0;
 
-  constructor(store: ClockStore, wallMs: () => number) {
+  constructor(store: ClockStore, wallMs: () => WallMs) {
     this.reserve = new ClockReserve(store);
     this.hybrid = new HybridClock({ ms: this.reserve.ceilingMs, counter: 0 });
     this.#wallMs = wallMs;

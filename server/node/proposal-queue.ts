@@ -5,6 +5,7 @@
  * exactly once. A queued proposal has certainly had no effect. After that, its outcome is unknown unless its entry is applied (rule C7).
  */
 import { NumberMap } from '../../lib/kernel/number-map.ts';
+import type { MonotonicMs } from '../clock/clock.ts';
 import type { ProposeOutcome } from '../engine/types.ts';
 
 export interface Proposal {
@@ -114,7 +115,7 @@ export class ProposalQueue {
   }
 
   /** Ends proposals whose deadline has passed. */
-  expire(nowMs: number, waitedSince: (proposal: Proposal) => number): void {
+  expire(nowMs: MonotonicMs, waitedSince: (proposal: Proposal) => number): void {
     if (this.#queued.some((proposal) => proposal.deadlineMs <= nowMs)) {
       const over = this.#queued.filter((proposal) => proposal.deadlineMs <= nowMs);
       this.#queued = this.#queued.filter((proposal) => proposal.deadlineMs > nowMs);

@@ -2,6 +2,7 @@
  * Questions for the leader's commit index (ReadIndex; Raft dissertation, 6.4). All questions of one turn share a round. If a round is lost,
  * its questions are asked again until their deadline, always under a new number (rule C2).
  */
+import type { MonotonicMs } from '../clock/clock.ts';
 import type { ReadIndexOutcome } from '../engine/types.ts';
 
 export interface ReadQuestion {
@@ -49,7 +50,7 @@ export class ReadIndexQueue {
    *
    * @returns its request number; null if no question waits
    */
-  startRound(nowMs: number): number | null {
+  startRound(nowMs: MonotonicMs): number | null {
     if (this.#waiting.length === 0) return null;
     this.#lastRequest += 1;
     this.#rounds.set(this.#lastRequest, { askedMs: nowMs, questions: this.#waiting });
@@ -75,7 +76,7 @@ export class ReadIndexQueue {
    * Ends questions whose deadline has passed; `leaderKnown` decides on their outcome. A round older than `patienceMs` counts as lost,
    * because messages can be dropped.
    */
-  expire(nowMs: number, patienceMs: number, leaderKnown: boolean): void {
+  expire(nowMs: MonotonicMs, patienceMs: number, leaderKnown: boolean): void {
     for (const [request, round] of this.#rounds) if (nowMs - round.askedMs >= patienceMs) this.lost(request);
     const kind = leaderKnown ? 'timeout' : 'no-leader';
     const over = this.#waiting.filter((question) => question.deadlineMs <= nowMs);

@@ -1,12 +1,11 @@
+import type { Clock } from '../clock/clock.ts';
+
 /**
  * Time, chance and scheduling for the consensus thread: real in the product, seeded in the simulator. The thread reads no clock, draws no
- * number and sets no timer in any other way.
+ * number and sets no timer in any other way. Its monotonic clock is comparable between the threads of this process. Only stamps depend on
+ * its wall clock (rule T1).
  */
-export interface Runtime {
-  /** Monotonic milliseconds, comparable between the threads of this process. */
-  monotonicMs(): number;
-  /** Wall clock in milliseconds since 1970. Only stamps depend on it (rule T1). */
-  wallMs(): number;
+export interface Runtime extends Clock {
   /** Returns a uniform random number in `[0, 1)`. */
   random(): number;
   /** Runs a task right after the current one, before any other input is taken in. */

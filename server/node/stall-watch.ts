@@ -1,6 +1,7 @@
 /** Detects replicas that have entries to apply and make no progress, for example because a disk hangs. */
 import type { Reason } from '../../lib/contract/cluster.ts';
 import { durationText } from '../../lib/kernel/duration-text.ts';
+import type { MonotonicMs } from '../clock/clock.ts';
 import type { ReplicaReport } from './status.ts';
 
 /**
@@ -25,7 +26,7 @@ export class StallWatch {
   /** Groups with unapplied entries. */
   #waiting = new Map<string, Waiting>();
 
-  sample(replicas: readonly ReplicaReport[], nowMs: number): void {
+  sample(replicas: readonly ReplicaReport[], nowMs: MonotonicMs): void {
     this.#waiting = new Map(
       replicas.filter(hasWork).map((replica) => {
         const { samples = 0, sinceMs = nowMs } = this.#seen(replica) ?? {};
@@ -34,7 +35,7 @@ export class StallWatch {
     );
   }
 
-  reasons(node: string, replicas: readonly ReplicaReport[], nowMs: number): readonly Reason[] {
+  reasons(node: string, replicas: readonly ReplicaReport[], nowMs: MonotonicMs): readonly Reason[] {
     const leaders = this.#stalled(replicas).filter(({ leads }) => leads);
     const others = replicas.filter(({ leads }) => !leads);
     const stall = this.applyStall(others, nowMs);
@@ -46,7 +47,7 @@ export class StallWatch {
   }
 
   /** The group whose committed entries have waited longest; null if none is stalled. A disk stalls all groups, so the rest is only named. */
-  applyStall(replicas: readonly ReplicaReport[], nowMs: number): { readonly group: string; readonly detail: string } | null {
+  applyStall(replicas: readonly ReplicaReport[], nowMs: MonotonicMs): { readonly group: string; readonly detail: string } | null {
     const stalledMs = (replica: ReplicaReport): number => nowMs - (this.#seen(replica)?.sinceMs ?? nowMs);
     const [first, ...rest] = this.#stalled(replicas)
       .filter(({ row }) => row.commitIndex > row.appliedIndex)

@@ -1,3 +1,4 @@
+import type { WallMs } from '../clock/clock.ts';
 import type { ClockValue, HybridClock } from '../clock/hlc.ts';
 import { stampCommand } from '../state/codec.ts';
 import type { Stamp } from '../state/types.ts';
@@ -27,14 +28,14 @@ export class Stamper {
   }
 
   /** The next stamp, for entries that are no commands. */
-  next(wallMs: number): Stamp {
+  next(wallMs: WallMs): Stamp {
     const value = this.#clock.stamp(wallMs, this.#floor);
     this.#reserve.cover(value.ms);
     this.#floor = value;
     return { ms: value.ms, counter: value.counter, node: this.#node };
   }
 
-  stamp(command: Uint8Array, wallMs: number): Uint8Array {
+  stamp(command: Uint8Array, wallMs: WallMs): Uint8Array {
     return stampCommand(command, this.next(wallMs));
   }
 }

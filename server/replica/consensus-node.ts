@@ -2,6 +2,7 @@
  * One node on the consensus thread: from an empty or known data directory, through forming or joining, to serving, with all services that
  * need other nodes. Its surroundings come in through the options, so that the simulator runs the same code.
  */
+import type { WallMs } from '../clock/clock.ts';
 import type { ClockValue } from '../clock/hlc.ts';
 import type { HealthCheck, LabState, MetricSample, RelayOutcome, RelayRequest } from '../engine/types.ts';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
@@ -211,7 +212,7 @@ export class ConsensusNode implements NodeServices {
     };
   }
 
-  wallMs(): number {
+  wallMs(): WallMs {
     return this.#options.runtime.wallMs() + this.#lab.state.clockOffsetMs;
   }
 

@@ -1,5 +1,6 @@
 /** Limits of the services, and their sources of time and randomness. */
 import type { ConsistencyMode } from '../../lib/contract/model.ts';
+import type { Clock } from '../clock/clock.ts';
 import { RandomPool } from './random-pool.ts';
 
 export interface ServiceSettings {
@@ -22,11 +23,7 @@ export interface ServiceSettings {
 }
 
 /** Clocks and randomness. Tests replace them. */
-export interface Sources {
-  /** Wall clock, milliseconds. */
-  readonly wallMs: () => number;
-  /** Monotonic clock, milliseconds. */
-  readonly monotonicMs: () => number;
+export interface Sources extends Clock {
   readonly randomBytes: (count: number) => Uint8Array;
 }
 

@@ -7,6 +7,7 @@
 import type { Statement } from 'better-sqlite3';
 import type { LogPosition } from '../../lib/contract/model.ts';
 import { assert, must } from '../../lib/kernel/assert.ts';
+import type { WallMs } from '../clock/clock.ts';
 import type { ConfState } from '../raft/types.ts';
 import { applyCommand } from './apply/command.ts';
 import { applyConfChange } from './apply/conf-change.ts';
@@ -157,7 +158,7 @@ export class SqliteStateMachine implements StateMachine {
     return this.#progress.deletionsIndex > 0;
   }
 
-  expiringKeys(wallMs: number): ExpiringKeys | null {
+  expiringKeys(wallMs: WallMs): ExpiringKeys | null {
     return withNamedErrors('read', () => readExpiringKeys(this.#connection, wallMs));
   }
 

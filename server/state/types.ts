@@ -2,6 +2,7 @@
  * The replicated state machine of one group: its commands, their results, and queries. Everything here is plain data, safe for structured
  * cloning and JSON, because it travels between threads and nodes.
  */
+import type { WallMs } from '../clock/clock.ts';
 import type { ExpiringKeys } from './read/expiring-keys.ts';
 import type { ApiKey, AuditEvent, EntryType, LogPosition, Role } from '../../lib/contract/model.ts';
 import type { PublishBody, RequestQueries, RequestResult, StepBody } from './change-requests/types.ts';
@@ -329,7 +330,7 @@ export interface StateMachine {
   /** Whether deletions of namespaces are unfinished, so that `sweep-deletions` has work. */
   isSweeping(): boolean;
   /** API keys that are in use and expire soon after a wall time; null if there are none. */
-  expiringKeys(wallMs: number): ExpiringKeys | null;
+  expiringKeys(wallMs: WallMs): ExpiringKeys | null;
   /** The applied registry; null if it has never changed, and in every group but `default`. The object stays the same until it changes. */
   registry(): Registry | null;
   /**

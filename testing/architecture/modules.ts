@@ -103,7 +103,7 @@ export const MODULES: readonly Module[] = [
     mayImport: ['lib/kernel'],
     instead: 'The Raft core imports only itself and lib/kernel: define the type here, in its own words.',
   },
-  { path: 'server/clock', holds: 'hybrid logical clock, pure', mayImport: LIB, instead: PURE_ADVICE },
+  { path: 'server/clock', holds: 'the types of time, and the hybrid logical clock', mayImport: LIB, instead: PURE_ADVICE },
   { path: 'server/consistency', holds: 'tokens against a replica, modes, waiting: pure policy', mayImport: LIB, instead: PURE_ADVICE },
   {
     path: 'server/shards',
@@ -214,7 +214,7 @@ export const MODULES: readonly Module[] = [
     path: 'server/auth',
     holds: 'keys, sessions, rights',
     // Identity providers are called with the `fetch` of the client, which trusts the certificate authorities of the system.
-    mayImport: [...LIB, 'lib/client', 'server/engine'],
+    mayImport: [...LIB, 'lib/client', 'server/engine', 'server/clock'],
     mayImportTypesOf: ['server/state'],
     instead: 'Authentication asks the engine port.',
   },
@@ -247,7 +247,7 @@ export const MODULES: readonly Module[] = [
   {
     path: 'server/jobs',
     holds: 'the scheduler of background jobs, and what those jobs share',
-    mayImport: [...LIB, 'server/engine'],
+    mayImport: [...LIB, 'server/engine', 'server/clock'],
     mayImportTypesOf: ['server/state'],
     instead: 'The scheduler knows no job: features declare them, and server/features/jobs.ts lists them.',
   },

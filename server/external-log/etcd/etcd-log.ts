@@ -9,6 +9,7 @@
  */
 import type { LogStore } from '../../../lib/contract/cluster.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
+import type { WallMs } from '../../clock/clock.ts';
 import { encodeRecord } from '../record.ts';
 import {
   type Append,
@@ -28,7 +29,7 @@ import { RefusedCallError, STATUS, UnansweredCallError } from './grpc.ts';
 export interface EtcdLogOptions extends EtcdOptions {
   /** Name of the cluster. One etcd may keep the logs of several. */
   readonly name: string;
-  readonly wallMs: () => number;
+  readonly wallMs: () => WallMs;
 }
 
 /** Head of a record: a line of JSON before the body. */
@@ -57,7 +58,7 @@ export class EtcdLog implements ExternalLog {
   readonly recordBytesMax = 1_400 * 1024;
   readonly #client: EtcdClient;
   readonly #prefix: string;
-  readonly #wallMs: () => number;
+  readonly #wallMs: () => WallMs;
   /** Head of the last record that this process has appended. */
   #last: RecordHead | null = null;
   /** Why etcd refused the last renewal of this node's card. An idle node learns of a full quota or a lost permission by that. */
@@ -240,7 +241,7 @@ export class EtcdLog implements ExternalLog {
   // ------------------------------------------------------------------------------------------------------- nodes
 
   /** Age of a card by the clocks of the nodes, because etcd has no clock to ask. */
-  #since(wallMs: number): number {
+  #since(wallMs: WallMs): number {
     return Math.max(0, this.#wallMs() - wallMs);
   }
 

@@ -4,6 +4,7 @@ import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
 import type { Claims } from '../../auth/access-rules.ts';
 import type { Grant } from '../../auth/principal.ts';
 import { subjectId } from '../../auth/subject-id.ts';
+import type { WallMs } from '../../clock/clock.ts';
 import type { LocalUserRow } from '../../state/users/types.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
@@ -17,7 +18,7 @@ export function requireLocalUsers({ accessRules }: Services): void {
   if (!accessRules.localUsers) throw new ServiceError('forbidden', 'local users are disabled: set local-users to true on every node');
 }
 
-export function stateOf({ invitedMs }: LocalUserRow, wallMs: number): LocalUser['state'] {
+export function stateOf({ invitedMs }: LocalUserRow, wallMs: WallMs): LocalUser['state'] {
   if (invitedMs === null) return 'active';
   return wallMs < invitedMs + INVITATION_MS ? 'invited' : 'invitation-expired';
 }

@@ -4,6 +4,7 @@
  */
 import { LRUCache } from 'lru-cache';
 import { SECRETS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import type { MonotonicMs } from '../../clock/clock.ts';
 import type { Engine } from '../../engine/types.ts';
 import type { AuditedRead } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
@@ -32,12 +33,12 @@ function eventOf({ principal: { keyId, name } }: Call, value: ValueName): Audite
 
 export class ReadAudit implements RevealAudit {
   readonly #engine: Pick<Engine, 'propose' | 'nodeId' | 'view'>;
-  readonly #monotonicMs: () => number;
+  readonly #monotonicMs: () => MonotonicMs;
   readonly #auditedAtMs = new LRUCache<string, number>({ maxSize: EVENTS_MAX, sizeCalculation: () => 1 });
   readonly #buffer: AuditedRead[] = [];
   readonly #refusals = new RefusalAudit();
 
-  constructor(engine: Pick<Engine, 'propose' | 'nodeId' | 'view'>, monotonicMs: () => number) {
+  constructor(engine: Pick<Engine, 'propose' | 'nodeId' | 'view'>, monotonicMs: () => MonotonicMs) {
     this.#engine = engine;
     this.#monotonicMs = monotonicMs;
   }

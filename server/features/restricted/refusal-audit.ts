@@ -1,5 +1,6 @@
 /** Collects refused reads of restricted values for the audit log, within limits that no client can exceed. */
 import { LRUCache } from 'lru-cache';
+import type { MonotonicMs } from '../../clock/clock.ts';
 import type { AuditedRead } from '../../state/types.ts';
 import type { Call } from '../../services/call.ts';
 
@@ -15,7 +16,13 @@ export class RefusalAudit {
   readonly #windows = new LRUCache<string, { readonly sinceMs: number; readonly keys: Set<string> }>({ max: CALLERS_MAX });
 
   /** @returns whether the refusal has an event */
-  note({ principal: { keyId, name } }: Pick<Call, 'principal'>, action: string, namespace: string, key: string, nowMs: number): boolean {
+  note(
+    { principal: { keyId, name } }: Pick<Call, 'principal'>,
+    action: string,
+    namespace: string,
+    key: string,
+    nowMs: MonotonicMs,
+  ): boolean {
     if (keyId === '' || this.buffer.length >= BUFFER_MAX) return false;
     const known = this.#windows.get(keyId);
     const window = known !== undefined && nowMs - known.sinceMs < WINDOW_MS ? known : { sinceMs: nowMs, keys: new Set<string>() };

@@ -1,5 +1,6 @@
 /** Judges an instance that shuts down with a candidate by its last report. Leaving is no evidence that the candidate works. */
 import { REPORT_MS } from '../../../lib/contract/rollouts.ts';
+import type { MonotonicMs } from '../../clock/clock.ts';
 import type { InstanceRow, RolloutStep } from '../../state/types.ts';
 import { type Report, isFailedCheck } from './observation.ts';
 
@@ -9,7 +10,7 @@ export const OVERDUE_MS = REPORT_MS * 1.5;
 export type Verdict = Omit<Extract<RolloutStep, { kind: 'rollout-report' }>, 'kind' | 'id' | 'instance'>;
 
 /** @param isComplete whether every node has told its reports */
-export function judgeDeparture({ checked }: InstanceRow, last: Report | undefined, nowMs: number, isComplete: boolean): Verdict {
+export function judgeDeparture({ checked }: InstanceRow, last: Report | undefined, nowMs: MonotonicMs, isComplete: boolean): Verdict {
   const rejected = { status: 'rejected', reason: 'unhealthy', healthy: false } as const;
   if (isFailedCheck(last?.failure)) return { ...rejected, failure: last?.failure };
   if (last?.status !== 'accepted' || !isComplete) return { status: 'left', reason: null };

@@ -3,6 +3,7 @@ import { hash } from 'node:crypto';
 import { type Failure, SERVICE_NAME, type Trait, UNNAMED_SERVICE } from '../../../lib/contract/instances.ts';
 import { type LiveStatus, SILENT_MS } from '../../../lib/contract/rollouts.ts';
 import { type Principal, encodePrincipal } from '../../auth/principal.ts';
+import type { MonotonicMs } from '../../clock/clock.ts';
 import type { Engine, RelayAnswer } from '../../engine/types.ts';
 import type { Call } from '../../services/call.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -142,7 +143,7 @@ export class Instances {
   conditionsOf: (namespace: string) => readonly Condition[] = () => [];
   readonly #engine: Engine;
   readonly #readers: Readers;
-  readonly #monotonicMs: () => number;
+  readonly #monotonicMs: () => MonotonicMs;
   readonly #streams = new Map<string, Set<Connected>>();
   /** The oldest first. */
   readonly #disconnected = new Set<{ readonly namespace: string; readonly instance: Connected; readonly atMs: number }>();
@@ -151,7 +152,7 @@ export class Instances {
   readonly #reports = new Map<string, { readonly id: string; readonly atMs: number; readonly byInstance: Map<string, Report> }>();
   readonly #excused = new Map<string, { readonly id: string; readonly instances: readonly string[] }>();
 
-  constructor(engine: Engine, readers: Readers, monotonicMs: () => number) {
+  constructor(engine: Engine, readers: Readers, monotonicMs: () => MonotonicMs) {
     this.#engine = engine;
     this.#readers = readers;
     this.#monotonicMs = monotonicMs;

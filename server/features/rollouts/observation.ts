@@ -2,6 +2,7 @@
 import type { Failure } from '../../../lib/contract/instances.ts';
 import type { UnavailableState } from '../../../lib/contract/restarts.ts';
 import type { LiveStatus, RolloutCause } from '../../../lib/contract/rollouts.ts';
+import type { MonotonicMs, WallMs } from '../../clock/clock.ts';
 import type { InstanceRow, RolloutHead, RolloutStep } from '../../state/types.ts';
 import type { Claim } from './permits/messages.ts';
 
@@ -65,8 +66,8 @@ export interface Observation {
   readonly elsewhere?: (() => ReadonlySet<string>) | undefined;
   readonly history: string;
   /** Monotonic time, as all times here except `wallMs`. */
-  readonly nowMs: number;
-  readonly wallMs: number;
+  readonly nowMs: MonotonicMs;
+  readonly wallMs: WallMs;
 }
 
 export interface Tracked {

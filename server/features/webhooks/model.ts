@@ -3,6 +3,7 @@ import type { Webhook, WebhookDelivery } from '../../../lib/contract/schemas/web
 import { covers, overlap } from '../../../lib/contract/scope.ts';
 import { topicOf } from '../../../lib/contract/webhooks.ts';
 import { backoffMs } from '../../../lib/kernel/backoff.ts';
+import type { WallMs } from '../../clock/clock.ts';
 import type { CursorEvent, EventCursor } from '../../state/webhooks/types.ts';
 
 export const DAY_MS = 86_400_000;
@@ -70,7 +71,7 @@ export function withDelivery(progress: Progress, delivery: WebhookDelivery): Pro
 }
 
 /** The wait that `Retry-After` asks for, as seconds or a date, up to a day; 0 if it is invalid. */
-function requestedWaitMs(retryAfter: string, wallMs: number): number {
+function requestedWaitMs(retryAfter: string, wallMs: WallMs): number {
   // An HTTP date is in GMT, but its asctime form does not say so.
   const waitMs = /^\d+$/.test(retryAfter)
     ? 1000 * Number(retryAfter)
@@ -78,7 +79,7 @@ function requestedWaitMs(retryAfter: string, wallMs: number): number {
   return Number.isNaN(waitMs) ? 0 : Math.min(DAY_MS, waitMs);
 }
 
-export function afterAttempt(progress: Progress, { delivery, retryAfter = '' }: Attempt, revision: number, wallMs: number): Progress {
+export function afterAttempt(progress: Progress, { delivery, retryAfter = '' }: Attempt, revision: number, wallMs: WallMs): Progress {
   const { count = 0, sinceMs = wallMs } = failureAt(progress, revision) ?? {};
   const retryAtMs = wallMs + Math.max(backoffMs(count, BACKOFF_MS.first, BACKOFF_MS.max), requestedWaitMs(retryAfter, wallMs));
   return { ...withDelivery(progress, delivery), failure: delivery.ok ? null : { revision, count: count + 1, sinceMs, retryAtMs } };

@@ -1,5 +1,6 @@
 /** Lists who has access to a restored cluster. Whatever was withdrawn after the backup is among it, and only the operator can tell. */
 import { isBackupOnly } from '../../auth/secret.ts';
+import type { WallMs } from '../../clock/clock.ts';
 import { SqliteStateReader } from '../../state/sqlite-state-reader.ts';
 
 export interface RestoredAccess {
@@ -10,7 +11,7 @@ export interface RestoredAccess {
 }
 
 /** @param path the state of `default` */
-export function restoredAccess(path: string, wallMs: number): RestoredAccess {
+export function restoredAccess(path: string, wallMs: WallMs): RestoredAccess {
   const reader = SqliteStateReader.open(path);
   try {
     const keys = reader

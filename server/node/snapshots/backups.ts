@@ -7,6 +7,7 @@
  */
 import { rmSync } from 'node:fs';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
+import type { WallMs } from '../../clock/clock.ts';
 import type { BackupGroup, BackupHeader } from '../../libraries/backup/format.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
 import { SnapshotSpaceError } from './snapshot-thread-client.ts';
@@ -30,7 +31,7 @@ export interface BackupsOptions {
   readonly freeBytes: () => number;
   /** Disk space that has to stay free beside a backup. */
   readonly reserveBytes: number;
-  readonly wallMs: () => number;
+  readonly wallMs: () => WallMs;
   readonly logger: Logger;
   readonly damaged: (group: string, detail: string) => void;
 }

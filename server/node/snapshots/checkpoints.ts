@@ -8,6 +8,7 @@
  * Before it copies anything, a checkpoint syncs the write-ahead log. Until that is done, a sync of the node's own log takes as long, and all
  * writes wait for it. So the write-ahead log is synced in small pieces while it grows.
  */
+import type { MonotonicMs } from '../../clock/clock.ts';
 import { StateWriteError } from '../../state/errors.ts';
 import type { StateMachine } from '../../state/types.ts';
 import type { Applying } from '../node-groups.ts';
@@ -78,7 +79,7 @@ export interface CheckpointerOptions {
   readonly isDiskShort?: (() => boolean) | undefined;
   readonly logger: Logger;
   /** Called when the state of a group is durable up to `index`. */
-  readonly completed: (group: string, index: number, nowMs: number) => void;
+  readonly completed: (group: string, index: number, nowMs: MonotonicMs) => void;
   /** Runs work on a group outside a turn, with the host's handling of errors, and then schedules a turn. */
   readonly resume: (group: string, run: () => void) => void;
 }
@@ -131,7 +132,7 @@ export class Checkpointer {
   }
 
   /** Called once per tick and group. */
-  run(replica: CheckpointSubject, nowMs: number): void {
+  run(replica: CheckpointSubject, nowMs: MonotonicMs): void {
     if (!replica.serving) return;
     this.#limitWal(replica);
     const ahead = this.#ahead.get(replica.group);
@@ -181,13 +182,13 @@ export class Checkpointer {
     }
   }
 
-  #watch({ applying }: CheckpointSubject, ahead: Ahead, nowMs: number): void {
+  #watch({ applying }: CheckpointSubject, ahead: Ahead, nowMs: MonotonicMs): void {
     if (!ahead.held) return;
     ahead.heldSinceMs ??= nowMs;
     if (nowMs - ahead.heldSinceMs >= HOLD_MS_MAX) applying.hold('checkpoint', false);
   }
 
-  async #backgroundCheckpoint(replica: CheckpointSubject, copy: BackgroundCheckpoint, nowMs: number): Promise<void> {
+  async #backgroundCheckpoint(replica: CheckpointSubject, copy: BackgroundCheckpoint, nowMs: MonotonicMs): Promise<void> {
     const { group, machine, applying } = replica;
     const ahead: Ahead = { held: false, heldSinceMs: null };
     let isCopied = false;
@@ -221,7 +222,7 @@ export class Checkpointer {
    *
    * @returns false if the checkpoint has to be made now
    */
-  #putOff({ group, machine }: CheckpointSubject, nowMs: number): boolean {
+  #putOff({ group, machine }: CheckpointSubject, nowMs: MonotonicMs): boolean {
     const last = this.#last.get(group);
     if (last === undefined || last.putOff >= PUT_OFF_MAX || machine.walBytes() < this.#limits.walBytes) return false;
     last.putOff += 1;
@@ -229,7 +230,7 @@ export class Checkpointer {
     return true;
   }
 
-  #complete(replica: CheckpointSubject, nowMs: number): void {
+  #complete(replica: CheckpointSubject, nowMs: MonotonicMs): void {
     const durable = replica.machine.checkpoint(this.#options.isDiskShort?.());
     if (durable === null) {
       const last = this.#last.get(replica.group);

@@ -4,6 +4,7 @@
  * behind needs no memory for them.
  */
 import { assert } from '../../../lib/kernel/assert.ts';
+import type { MonotonicMs } from '../../clock/clock.ts';
 import type { GroupLog } from '../../log/types.ts';
 import { decodeConfChange } from '../../raft/confchange-codec.ts';
 import type { RawNode } from '../../raft/raw-node.ts';
@@ -18,7 +19,7 @@ export interface ApplyLoopOptions {
   readonly core: RawNode;
   readonly machine: () => StateMachine;
   /** Returns the monotonic time. */
-  readonly monotonicMs: () => number;
+  readonly monotonicMs: () => MonotonicMs;
   readonly applied: (result: Applied) => void;
   readonly confChanged: (input: ApplyInput) => void;
 }

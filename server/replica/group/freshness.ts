@@ -2,6 +2,7 @@
  * Bounds how old the state of a read replica is. Heartbeats cannot: they also arrive while a replica receives a snapshot or a long backlog,
  * and name no commit index beyond its own log. So it asks for a read index, and was current at that time once it has applied the index.
  */
+import type { MonotonicMs } from '../../clock/clock.ts';
 import type { ReadQuestion } from '../../node/read-index-queue.ts';
 
 export class Freshness {
@@ -16,7 +17,7 @@ export class Freshness {
   }
 
   /** The question to ask now, if one is due. */
-  question(nowMs: number, appliedIndex: number): ReadQuestion | null {
+  question(nowMs: MonotonicMs, appliedIndex: number): ReadQuestion | null {
     this.#settle(appliedIndex);
     if (this.#asked !== null || nowMs < this.#nextMs) return null;
     this.#asked = { atMs: nowMs, index: null };
@@ -30,7 +31,7 @@ export class Freshness {
   }
 
   /** The state has everything that was committed this long ago; null if that is unknown since the start of the process. */
-  ageMs(nowMs: number, appliedIndex: number): number | null {
+  ageMs(nowMs: MonotonicMs, appliedIndex: number): number | null {
     this.#settle(appliedIndex);
     return this.#currentMs === null ? null : nowMs - this.#currentMs;
   }

@@ -1,4 +1,5 @@
 /** A node's view of its replica of a group, with leader and contact as the node knows them. */
+import type { MonotonicMs } from '../../clock/clock.ts';
 import type { ReplicaCondition } from '../../engine/types.ts';
 import type { PeerTransport } from '../../peers/types.ts';
 import type { PeerId } from '../../raft/types.ts';
@@ -10,7 +11,7 @@ interface Surroundings {
   readonly self: PeerId;
   readonly transport: Pick<PeerTransport, 'lastHeardMs'>;
   /** Monotonic time. */
-  readonly nowMs: number;
+  readonly nowMs: MonotonicMs;
 }
 
 /** @param replica null if this node has none in service */

@@ -8,6 +8,7 @@
  * There is no `await` between deciding and doing. Everything that arrives while the disk works shares the next append.
  */
 import type { JournalEvent, ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
+import type { MonotonicMs } from '../../clock/clock.ts';
 import type { ReplicaCondition } from '../../engine/types.ts';
 import { type GroupWrite, LogCorruptionError, type LogStore } from '../../log/types.ts';
 import type { Message, PeerId, SnapMessage } from '../../raft/types.ts';
@@ -145,7 +146,7 @@ export class ReplicaHost implements NodeGroups {
     };
     const limits = options.checkpoints ?? { ...CHECKPOINT_LIMITS, ...LOG_TAIL_LIMITS };
     this.#cutter = new LogCompactor(options.log, limits, CONTACT_TIMEOUTS * electionTicks * tickIntervalMs);
-    const completed = (group: string, index: number, nowMs: number): void => {
+    const completed = (group: string, index: number, nowMs: MonotonicMs): void => {
       const replica = this.#replicas.get(group);
       if (replica === undefined) return;
       if (options.isDiskShort?.() !== true) return this.#cutter.cut(replica, index, nowMs);

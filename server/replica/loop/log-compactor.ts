@@ -1,3 +1,4 @@
+import type { MonotonicMs } from '../../clock/clock.ts';
 import type { LogStore } from '../../log/types.ts';
 import type { RawNode } from '../../raft/raw-node.ts';
 import type { PeerId, Status } from '../../raft/types.ts';
@@ -61,7 +62,7 @@ export class LogCompactor {
   }
 
   /** Records which followers are active. Called once per tick and group. */
-  listen({ group, raft: { progress } }: CompactedReplica, nowMs: number): void {
+  listen({ group, raft: { progress } }: CompactedReplica, nowMs: MonotonicMs): void {
     if (progress === null) return void this.#followers.delete(group);
     const known = this.#followers.get(group);
     const followers = known ?? new Map<PeerId, Follower>();
@@ -80,7 +81,7 @@ export class LogCompactor {
    * @param durable applied index of the checkpoint that has just been completed
    * @param cause why less than usual is kept
    */
-  cut(replica: CompactedReplica, durable: number, nowMs: number, cause?: 'disk-short' | 'scrub'): void {
+  cut(replica: CompactedReplica, durable: number, nowMs: MonotonicMs, cause?: 'disk-short' | 'scrub'): void {
     const log = this.#log.group(replica.group);
     const { tailEntries, followerEntriesMax } = this.#limits;
     const tailBytes = cause === 'disk-short' ? SHORT_TAIL_BYTES : bytesFor(tailEntries);

@@ -3,6 +3,7 @@
  * ms, and its answer counts only for reads that were waiting before it was sent.
  */
 import type { TokenElement } from '../../../lib/contract/token.ts';
+import type { MonotonicMs } from '../../clock/clock.ts';
 import type { Refusal } from '../../consistency/token-check.ts';
 import { type Waiter, afterEvent, isCommitted } from '../../consistency/waiter.ts';
 import type { Engine } from '../../engine/types.ts';
@@ -21,7 +22,7 @@ export interface Registration {
 export class CommitIndexPoller {
   readonly #engine: Engine;
   readonly #group: string;
-  readonly #monotonicMs: () => number;
+  readonly #monotonicMs: () => MonotonicMs;
   readonly #waiting = new Set<Registration>();
   #tickets = 0;
   #asking = false;
@@ -29,7 +30,7 @@ export class CommitIndexPoller {
   #intervalMs = QUESTION_INTERVAL_MS;
   #timer: NodeJS.Timeout | null = null;
 
-  constructor(engine: Engine, group: string, monotonicMs: () => number) {
+  constructor(engine: Engine, group: string, monotonicMs: () => MonotonicMs) {
     this.#engine = engine;
     this.#group = group;
     this.#monotonicMs = monotonicMs;

@@ -1,5 +1,6 @@
 /** The group client of a node. It reaches a group through a replica on this node, or else on another one. */
 import { DEFAULT_GROUP, EMPTY_TOKEN } from '../../../lib/contract/token.ts';
+import type { MonotonicMs } from '../../clock/clock.ts';
 import { type Engine, type ProposeOutcome, ReplicaUnavailableError } from '../../engine/types.ts';
 import type { CommandBody, Query, QueryName, ReadAnswer } from '../../state/types.ts';
 import type { Call } from '../call.ts';
@@ -55,7 +56,7 @@ export interface EngineGroupClientOptions {
   readonly engine: Engine;
   readonly lag: Lag;
   readonly remote: RemoteGroups;
-  readonly monotonicMs: () => number;
+  readonly monotonicMs: () => MonotonicMs;
   readonly stopping: AbortSignal;
 }
 
@@ -63,7 +64,7 @@ export class EngineGroupClient implements GroupClient {
   readonly #engine: Engine;
   readonly #lag: Lag;
   readonly #remote: RemoteGroups;
-  readonly #monotonicMs: () => number;
+  readonly #monotonicMs: () => MonotonicMs;
   readonly #call: Call;
 
   constructor({ engine, lag, remote, monotonicMs, stopping }: EngineGroupClientOptions) {
@@ -79,7 +80,7 @@ export class EngineGroupClient implements GroupClient {
     return role === 'leader' && condition === 'ok' && !this.#call.gone().aborted;
   }
 
-  monotonicMs(): number {
+  monotonicMs(): MonotonicMs {
     return this.#monotonicMs();
   }
 

@@ -3,6 +3,7 @@ import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import { PROBLEMS, type ProblemCode } from '../../../lib/contract/problems.ts';
 import { DEFAULT_GROUP, formatToken } from '../../../lib/contract/token.ts';
 import { encodePrincipal, type Principal } from '../../auth/principal.ts';
+import type { MonotonicMs } from '../../clock/clock.ts';
 import type { Engine, ProposedCommand, ProposeOptions, ProposeOutcome, RelayRequest } from '../../engine/types.ts';
 import type { AnswerOf, Query, QueryName } from '../../state/types.ts';
 import type { Call, ReadResult } from '../call.ts';
@@ -40,10 +41,10 @@ export type RemoteResponse =
 export class RemoteGroups {
   readonly #engine: Engine;
   readonly #map: ShardMap;
-  readonly #monotonicMs: () => number;
+  readonly #monotonicMs: () => MonotonicMs;
   #status: { readonly of: ClusterStatus; readonly atMs: number } | null = null;
 
-  constructor(engine: Engine, map: ShardMap, monotonicMs: () => number) {
+  constructor(engine: Engine, map: ShardMap, monotonicMs: () => MonotonicMs) {
     this.#engine = engine;
     this.#map = map;
     this.#monotonicMs = monotonicMs;

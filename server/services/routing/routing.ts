@@ -1,4 +1,5 @@
 /** Builds the objects through which every request reads and writes the state. */
+import type { MonotonicMs } from '../../clock/clock.ts';
 import type { Engine } from '../../engine/types.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 import { EngineGroupClient } from './group-client.ts';
@@ -43,7 +44,7 @@ export interface Routing {
 export function createRouting(
   engine: Engine,
   settings: Pick<ServiceSettings, 'waitersMax' | 'defaultConsistency' | 'readCacheBytes' | 'staleMsMax'>,
-  monotonicMs: () => number,
+  monotonicMs: () => MonotonicMs,
   createGate: GateFactory,
 ): Routing {
   const waits = new Waits(settings.waitersMax, monotonicMs);

@@ -4,6 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import { DEFAULT_GROUP, REGISTRY_GROUP, type Token } from '../../../lib/contract/token.ts';
+import type { MonotonicMs } from '../../clock/clock.ts';
 import type { Engine } from '../../engine/types.ts';
 import { project } from '../../shards/projection.ts';
 import { covers } from '../../shards/range.ts';
@@ -59,14 +60,14 @@ class Snapshot {
 export class ShardMap {
   readonly #engine: Pick<Engine, 'read' | 'view'>;
   readonly #lost: LostVersions;
-  readonly #monotonicMs: () => number;
+  readonly #monotonicMs: () => MonotonicMs;
   readonly #partitions = new Map<string, number>();
   #snapshot = new Snapshot(FIRST_REGISTRY);
   #readAtMs = -Infinity;
   /** Common index of the replica when the registry was last read. */
   #readCommon = -1;
 
-  constructor(engine: Pick<Engine, 'read'> & LineageSource, monotonicMs: () => number) {
+  constructor(engine: Pick<Engine, 'read'> & LineageSource, monotonicMs: () => MonotonicMs) {
     this.#engine = engine;
     this.#lost = new LostVersions(engine);
     this.#monotonicMs = monotonicMs;

@@ -1,15 +1,16 @@
 /** Counts and bounds the requests that wait on this node, and ends their waits when the client leaves or the node stops. */
 import { type LinkedSignal, linkedSignal } from '../../../lib/kernel/on-abort.ts';
+import type { MonotonicMs } from '../../clock/clock.ts';
 import { ClientGone, ServiceError } from '../errors.ts';
 import { stoppingError } from './read-errors.ts';
 
 export class Waits {
   readonly #waitersMax: number;
-  readonly #monotonicMs: () => number;
+  readonly #monotonicMs: () => MonotonicMs;
   readonly #stop = new AbortController();
   #count = 0;
 
-  constructor(waitersMax: number, monotonicMs: () => number) {
+  constructor(waitersMax: number, monotonicMs: () => MonotonicMs) {
     this.#waitersMax = waitersMax;
     this.#monotonicMs = monotonicMs;
   }
@@ -24,7 +25,7 @@ export class Waits {
     this.#stop.abort();
   }
 
-  monotonicMs(): number {
+  monotonicMs(): MonotonicMs {
     return this.#monotonicMs();
   }
 

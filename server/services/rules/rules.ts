@@ -17,6 +17,7 @@ import {
 import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
 import { namespacesAbove } from '../../../lib/contract/paths.ts';
 import { ROOT_NAMESPACE } from '../../../lib/contract/hierarchy.ts';
+import type { MonotonicMs } from '../../clock/clock.ts';
 import type { Engine } from '../../engine/types.ts';
 import { ClientGone, ServiceError } from '../errors.ts';
 import { stoppingError } from '../routing/read-errors.ts';
@@ -64,7 +65,7 @@ function consumersOf(links: readonly Link[]): ReadonlyMap<string, readonly strin
 
 export class Rules {
   readonly #engine: Pick<Engine, 'read' | 'view' | 'waitApplied'>;
-  readonly #monotonicMs: () => number;
+  readonly #monotonicMs: () => MonotonicMs;
   #policies: ReadonlyMap<string, PolicyContent> = new Map();
   #revisions: ReadonlyMap<string, number> = new Map();
   #folders: ReadonlyMap<string, readonly string[]> = new Map();
@@ -79,7 +80,7 @@ export class Rules {
   #readCommon = -1;
   #changedAtMs = -Infinity;
 
-  constructor(engine: Pick<Engine, 'read' | 'view' | 'waitApplied'>, monotonicMs: () => number) {
+  constructor(engine: Pick<Engine, 'read' | 'view' | 'waitApplied'>, monotonicMs: () => MonotonicMs) {
     this.#engine = engine;
     this.#monotonicMs = monotonicMs;
   }

@@ -4,6 +4,7 @@ import { candidatesOf, pathOf, rangeWithin } from '../../../lib/contract/paths.t
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
 import { type Token, TokenError, formatToken, mergeTokens, parseToken } from '../../../lib/contract/token.ts';
 import type { ReportReaderRequest } from '../../../lib/contract/schemas/readers.ts';
+import type { MonotonicMs, WallMs } from '../../clock/clock.ts';
 import type { Sources } from '../settings.ts';
 import { topicsOfFilter, topicsOfNamespace } from './audiences.ts';
 
@@ -121,8 +122,8 @@ export class Readers {
     }
   };
 
-  readonly #monotonicMs: () => number;
-  readonly #wallMs: () => number;
+  readonly #monotonicMs: () => MonotonicMs;
+  readonly #wallMs: () => WallMs;
   readonly #start: string;
   readonly #rows = new Map<string, Row>();
   readonly #byTopic = new Map<string, Set<Row>>();

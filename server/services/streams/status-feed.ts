@@ -3,6 +3,7 @@
  * there is none.
  */
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
+import type { MonotonicMs } from '../../clock/clock.ts';
 import type { Engine } from '../../engine/types.ts';
 
 const ASK_MS = 500;
@@ -13,13 +14,13 @@ type Listener = (status: ClusterStatus) => void;
 
 export class StatusFeed {
   readonly #engine: Engine;
-  readonly #monotonicMs: () => number;
+  readonly #monotonicMs: () => MonotonicMs;
   readonly #listeners = new Set<Listener>();
   #timer: NodeJS.Timeout | null = null;
   #asking = false;
   #last: { readonly text: string; readonly atMs: number } | null = null;
 
-  constructor(engine: Engine, monotonicMs: () => number) {
+  constructor(engine: Engine, monotonicMs: () => MonotonicMs) {
     this.#engine = engine;
     this.#monotonicMs = monotonicMs;
   }

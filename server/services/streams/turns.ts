@@ -1,14 +1,15 @@
 /** Spreads work that many streams have at the same moment over iterations of the event loop, so that requests are served in between. */
+import type { MonotonicMs } from '../../clock/clock.ts';
 
 /** Time per iteration after which no further turn begins, and the most turns in one. */
 const [ITERATION_MS, TURNS_MAX] = [2, 64];
 
 export class Turns {
-  readonly #monotonicMs: () => number;
+  readonly #monotonicMs: () => MonotonicMs;
   readonly #waiting = new Set<() => void>();
   #isScheduled = false;
 
-  constructor(monotonicMs: () => number) {
+  constructor(monotonicMs: () => MonotonicMs) {
     this.#monotonicMs = monotonicMs;
   }
 

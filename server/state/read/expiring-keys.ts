@@ -1,4 +1,5 @@
 /** Finds the API keys whose expiry would surprise somebody. */
+import type { WallMs } from '../../clock/clock.ts';
 import type { Connection } from '../database.ts';
 
 const DAY_MS = 86_400_000;
@@ -18,7 +19,7 @@ export interface ExpiringKeys {
 }
 
 /** Reads every key, and leaves out personal access tokens, which only their owners can replace. @returns null if there is none */
-export function readExpiringKeys({ sqlite }: Connection, wallMs: number): ExpiringKeys | null {
+export function readExpiringKeys({ sqlite }: Connection, wallMs: WallMs): ExpiringKeys | null {
   const found = sqlite
     .prepare(
       `SELECT count(*) AS count, min(expires_at_ms) AS firstMs FROM api_keys

@@ -3,6 +3,7 @@ import { type PermitState, isAvailability } from '../../../../lib/contract/resta
 import { SILENT_MS } from '../../../../lib/contract/rollouts.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { onAbort } from '../../../../lib/kernel/on-abort.ts';
+import type { MonotonicMs } from '../../../clock/clock.ts';
 import { ServiceError } from '../../../services/errors.ts';
 import { type Ask, type Batch, type BatchResponse, isAsking } from './messages.ts';
 
@@ -26,7 +27,7 @@ export interface AgentPorts {
   readonly hasLeader: () => boolean;
   /** Whether this node's replica has a hold that stops the switch. */
   readonly isHeld: (ask: Ask) => boolean;
-  readonly monotonicMs: () => number;
+  readonly monotonicMs: () => MonotonicMs;
   readonly stopping: AbortSignal;
   readonly openMax: number;
   /** Called when an instance has begun or stopped to wait. */

@@ -7,6 +7,7 @@ import { unavailableLimit } from '../../../../lib/contract/instances.ts';
 import { type HoldCause, type PermitState, holdText, isAvailability } from '../../../../lib/contract/restarts.ts';
 import { REPORT_MS, SILENT_MS } from '../../../../lib/contract/rollouts.ts';
 import { assert } from '../../../../lib/kernel/assert.ts';
+import type { MonotonicMs } from '../../../clock/clock.ts';
 import type { HoldRow } from '../../../state/types.ts';
 import type { Condition } from '../observation.ts';
 import { Holds, type KnownHold } from './holds.ts';
@@ -40,11 +41,11 @@ export class Coordinator {
   readonly #outboxes = new Map<string, { readonly atMs: number; readonly requests: Map<number, Ticket> }>();
   /** Pools in which somebody may be next. */
   readonly #changed = new Set<Pool>();
-  #nowMs: number;
+  #nowMs: MonotonicMs;
   #openMs: number;
 
   /** @param graceMs 0 if there has been no coordinator before */
-  constructor(nowMs: number, graceMs = GRACE_MS) {
+  constructor(nowMs: MonotonicMs, graceMs = GRACE_MS) {
     this.#nowMs = nowMs;
     this.#openMs = nowMs + graceMs;
   }
@@ -80,7 +81,7 @@ export class Coordinator {
   }
 
   /** Takes the requests of a node. A failure is `waiting` until its holds are stored, and has to be sent again. */
-  exchange({ agent, asks, availabilities = [] }: Batch, nowMs: number): readonly Verdict[] {
+  exchange({ agent, asks, availabilities = [] }: Batch, nowMs: MonotonicMs): readonly Verdict[] {
     this.#advance(nowMs);
     const states = [...availabilities, ...asks].map(([id, ask]): Verdict => [id, this.#receive(ask, [agent, id])]);
     this.#admit();
@@ -91,7 +92,7 @@ export class Coordinator {
   }
 
   /** Expires leases. Call it at least once a second. */
-  tick(nowMs: number): void {
+  tick(nowMs: MonotonicMs): void {
     this.#advance(nowMs);
     for (const ticket of this.#tickets.values()) {
       const { ask, phase, heardMs, sinceMs } = ticket;
@@ -125,7 +126,7 @@ export class Coordinator {
   }
 
   /** After a long gap, as when the process was suspended, silence proves nothing, and instances may have gone ahead. */
-  #advance(nowMs: number): void {
+  #advance(nowMs: MonotonicMs): void {
     if (nowMs - this.#nowMs > GRACE_MS) {
       this.#openMs = nowMs + GRACE_MS;
       for (const ticket of this.#tickets.values()) ticket.heardMs += nowMs - this.#nowMs;

@@ -2,16 +2,17 @@
 import type { Failure } from '../../../../lib/contract/instances.ts';
 import { SILENT_MS } from '../../../../lib/contract/rollouts.ts';
 import type { InstanceCondition } from '../../../../lib/contract/schemas/restarts.ts';
+import type { MonotonicMs } from '../../../clock/clock.ts';
 
 const ROWS_MAX = 20_000;
 
 export class Fallbacks {
-  readonly #monotonicMs: () => number;
+  readonly #monotonicMs: () => MonotonicMs;
   readonly #onChange: () => void;
   /** The oldest report first. */
   readonly #rows = new Map<string, { readonly row: InstanceCondition; readonly atMs: number }>();
 
-  constructor(monotonicMs: () => number, onChange: () => void) {
+  constructor(monotonicMs: () => MonotonicMs, onChange: () => void) {
     this.#monotonicMs = monotonicMs;
     this.#onChange = onChange;
   }

@@ -1,4 +1,5 @@
 /** The holds that a coordinator knows: those in the replicated state, and those on their way there. Pure. */
+import type { MonotonicMs } from '../../../clock/clock.ts';
 import type { Hold, HoldRow } from '../../../state/types.ts';
 import type { Ask } from './messages.ts';
 
@@ -36,14 +37,14 @@ export class Holds {
     return claims.flatMap(({ namespace }) => digests.flatMap((values) => this.#known.get(keyOf(namespace, { service, values })) ?? []));
   }
 
-  add(hold: NewHold, keys: readonly string[], nowMs: number): void {
+  add(hold: NewHold, keys: readonly string[], nowMs: MonotonicMs): void {
     const key = keyOf(hold.namespace, hold);
     if (this.#known.has(key) || this.all.filter((one) => one.hold.callerId === hold.callerId).length >= PER_CALLER_MAX) return;
     this.#known.set(key, { hold, keys, stored: null, usedMs: nowMs, coveredMs: null, outcome: null });
   }
 
   /** Takes over the replicated holds. @returns whether any has begun or ended */
-  sync(rows: readonly HoldRow[], nowMs: number): boolean {
+  sync(rows: readonly HoldRow[], nowMs: MonotonicMs): boolean {
     const stored = new Map(rows.map((row) => [keyOf(row.namespace, row), row]));
     const ended = [...this.#known].filter(([key, known]) => known.stored !== null && !stored.has(key));
     for (const [key] of ended) this.#known.delete(key);
@@ -54,7 +55,7 @@ export class Holds {
   }
 
   /** Notes that an instance switches to a candidate or from one, which may have overridden held values. */
-  cover({ service, claims }: Ask, nowMs: number): void {
+  cover({ service, claims }: Ask, nowMs: MonotonicMs): void {
     for (const known of this.#known.values()) {
       const { hold } = known;
       const kind = hold.service === service ? claims.find(({ namespace }) => namespace === hold.namespace)?.kind : undefined;

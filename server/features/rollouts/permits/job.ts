@@ -2,6 +2,7 @@
 import { SERVICES_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import { isActive } from '../../../../lib/contract/rollouts.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
+import type { MonotonicMs } from '../../../clock/clock.ts';
 import type { GroupClient } from '../../../jobs/group-client.ts';
 import type { Services } from '../../../services/context.ts';
 import { systemCall } from '../../../services/routing/group-client.ts';
@@ -162,7 +163,7 @@ export class PermitJob {
     }
   }
 
-  async #end(known: KnownHold, nowMs: number): Promise<void> {
+  async #end(known: KnownHold, nowMs: MonotonicMs): Promise<void> {
     const { namespace, service, values } = known.hold;
     const reason = await this.#reasonToEnd(known, nowMs);
     if (reason !== null)
@@ -170,7 +171,7 @@ export class PermitJob {
   }
 
   /** Whether a rollback may yet uncover the held values. Instances that run a candidate in their place do not ask for them. */
-  async #isCovered(known: KnownHold, nowMs: number): Promise<boolean> {
+  async #isCovered(known: KnownHold, nowMs: MonotonicMs): Promise<boolean> {
     const { hold, keys, coveredMs } = known;
     if (coveredMs === null || hold.kind !== 'write') return false;
     const selection = await this.#parts.selections.latest(hold.namespace);
@@ -183,7 +184,7 @@ export class PermitJob {
     return true;
   }
 
-  async #reasonToEnd(known: KnownHold, nowMs: number): Promise<string | null> {
+  async #reasonToEnd(known: KnownHold, nowMs: MonotonicMs): Promise<string | null> {
     if (known.outcome === 'recovered') return 'the values have worked after all';
     if (known.hold.kind === 'write' && writeLimit(this.#parts, known.hold.namespace) === null) return 'writes are no longer paced';
     if (await this.#isCovered(known, nowMs)) return null;

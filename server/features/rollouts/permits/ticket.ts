@@ -20,6 +20,7 @@
  */
 import { type PermitState, isAvailability } from '../../../../lib/contract/restarts.ts';
 import { assert } from '../../../../lib/kernel/assert.ts';
+import type { MonotonicMs } from '../../../clock/clock.ts';
 import { type Ask, type Claim } from './messages.ts';
 
 /** The instances of one service in one namespace. An instance may have two tickets, so the maps count tickets by instance. */
@@ -76,7 +77,7 @@ export function add(counts: Map<string, number>, key: string, difference: number
 }
 
 /** Changes the phase of a ticket, and with it the queues and counts of its pools. @returns whether that may let another one go */
-export function move(ticket: Ticket, phase: Ticket['phase'], nowMs: number): boolean {
+export function move(ticket: Ticket, phase: Ticket['phase'], nowMs: MonotonicMs): boolean {
   const { instance, values } = ticket.ask;
   const [before, wasUnavailable] = [ticket.phase, isUnavailable(ticket)];
   ticket.phase = phase;
