@@ -6,7 +6,7 @@ import { isCode, isTest, readTree, ROOT } from './source-tree.ts';
 
 const tree = readTree();
 const documents = [...tree].filter(([path]) => path.endsWith('.md'));
-const TOP = /^(?:app|bench|components|docs|e2e|lib|scripts|server|testing)\//;
+const TOP = /^(?:app|bench|components|docs|e2e|lib|scripts|server|testing\/[a-z]+)\//;
 
 function textOf(path: string): string {
   const text = tree.get(path);
