@@ -73,7 +73,7 @@ export const PROCESS_MUTANTS: readonly ProcessMutant[] = [
   },
   {
     name: 'an effect that is another on each replica',
-    file: 'server/state/apply/write.ts',
+    file: 'server/state/entries/apply/write.ts',
     find: 'type: effectiveType(operation, head), message });',
     put: 'type: effectiveType(operation, head), message: String(process.pid) });',
     kinds: ['transfer'],

@@ -17,7 +17,7 @@ import { withNamedErrors } from './errors.ts';
 import { PEOPLE_LEVEL } from '../../lib/contract/command-levels.ts';
 import { readApplied, readCluster } from './genesis.ts';
 import { AUDIT_ORDINALS, audit, cluster, documents, lineages, meta, registry } from './schema.ts';
-import { parseRegistry, registryContent } from './registry-content.ts';
+import { parseRegistry, registryContent } from './shards/registry-content.ts';
 import { confOfMembers, type MemberInfo } from './member-info.ts';
 import { prepareEncryptionRow } from './encryption/schema.ts';
 import { REWRITE_START, UNENCRYPTED } from './encryption/types.ts';

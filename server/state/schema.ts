@@ -8,7 +8,7 @@ import { blob, index, integer, sqliteTable, text, uniqueIndex } from 'drizzle-or
 import { sql } from 'drizzle-orm';
 import type { AuditAction, EntryType, Role } from '../../lib/contract/model.ts';
 import type { MoveRecord } from '../shards/import.ts';
-import type { DocumentKind } from './people-types.ts';
+import type { DocumentKind } from './identity/types.ts';
 
 /** Position in the log of the command that wrote a row. */
 const position = {
@@ -330,7 +330,7 @@ export const registry = sqliteTable('registry', {
   /** Always 1. */
   id: integer('id').primaryKey(),
   epoch: integer('epoch').notNull(),
-  /** The registry as JSON (`registry-content.ts`). */
+  /** The registry as JSON (`shards/registry-content.ts`). */
   content: text('content').notNull(),
 });
 

@@ -6,7 +6,7 @@ import { closeSync, existsSync, fsyncSync, openSync, rmSync, statSync } from 'no
 import { dirname } from 'node:path';
 import type { LogPosition } from '../../lib/contract/model.ts';
 import type { ConfState } from '../raft/types.ts';
-import { type KnownEpochs, readKnownEpochs } from './group-discrepancies.ts';
+import { type KnownEpochs, readKnownEpochs } from './shards/group-discrepancies.ts';
 import { CONTENT_HASH_SCHEME, contentHash, verifyValues } from './content-hash.ts';
 import { type Connection, connectCopier } from './database.ts';
 import { checkFormat } from './ddl.ts';

@@ -3,21 +3,21 @@
  * cloning and JSON, because it travels between threads and nodes.
  */
 import type { WallMs } from '../clock/clock.ts';
-import type { ExpiringKeys } from './read/expiring-keys.ts';
+import type { ExpiringKeys } from './identity/read/expiring-keys.ts';
 import type { ApiKey, AuditEvent, EntryType, LogPosition, Role } from '../../lib/contract/model.ts';
 import type { PublishBody, RequestQueries, RequestResult, StepBody } from './change-requests/types.ts';
 import type { IndexProgress } from './search-index/search-index.ts';
 import type { MemberInfo } from './member-info.ts';
-import type { PathQueries } from './path-types.ts';
-import type { CompareQueries } from './compare-types.ts';
-import type { PeopleCommandBody, PeopleQueries, PeopleResult } from './people-types.ts';
-import type { ApiKeyRow, EntryRow, NamespaceRow, RevisionRow } from './row-types.ts';
-import type { ArchiveCommandBody, RangeCommandBody, RegistryCommandBody, ShardQueries, ShardResult } from './shard-types.ts';
+import type { PathQueries } from './entries/path-types.ts';
+import type { CompareQueries } from './entries/compare-types.ts';
+import type { PeopleCommandBody, PeopleQueries, PeopleResult } from './identity/types.ts';
+import type { ApiKeyRow, EntryRow, NamespaceRow, RevisionRow } from './entries/row-types.ts';
+import type { ArchiveCommandBody, RangeCommandBody, RegistryCommandBody, ShardQueries, ShardResult } from './shards/types.ts';
 import type { WatchCommand } from './watch-types.ts';
 import type { Registry } from '../shards/registry.ts';
 import type { ConfState, Entry as LogEntry } from '../raft/types.ts';
 import type { WebhookCommandBody, WebhookQueries } from './webhooks/types.ts';
-import type { UserCommandBody, UserQueries } from './users/types.ts';
+import type { UserCommandBody, UserQueries } from './identity/users/types.ts';
 import type { RolloutQueries } from './rollouts/types.ts';
 import type { Restriction } from '../../lib/contract/restricted.ts';
 import type { AuditReadsBody } from './restricted/commands.ts';
@@ -29,13 +29,13 @@ export type * from './change-requests/types.ts';
 export type * from './encryption/types.ts';
 export type * from './holds/types.ts';
 export type * from './purge/types.ts';
-export type * from './path-types.ts';
-export type * from './compare-types.ts';
-export type * from './people-types.ts';
+export type * from './entries/path-types.ts';
+export type * from './entries/compare-types.ts';
+export type * from './identity/types.ts';
 export type * from './rollouts/types.ts';
 export type { AuditedRead } from './restricted/commands.ts';
-export type * from './row-types.ts';
-export type * from './shard-types.ts';
+export type * from './entries/row-types.ts';
+export type * from './shards/types.ts';
 
 // ---------------------------------------------------------------- commands
 

@@ -14,7 +14,7 @@ import { formatVersion } from '../../../lib/contract/token.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
 import { namedUsers } from '../../auth/access-rules.ts';
 import { hashSecret, mintSecret } from '../../auth/secret.ts';
-import type { LocalUserRow, UserCommandBody } from '../../state/users/types.ts';
+import type { LocalUserRow, UserCommandBody } from '../../state/identity/users/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { requireMayGrant, requireMayIssue, requireScopeLevel } from '../../services/credential-guards.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';

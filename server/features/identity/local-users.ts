@@ -5,7 +5,7 @@ import type { Claims } from '../../auth/access-rules.ts';
 import type { Grant } from '../../auth/principal.ts';
 import { subjectId } from '../../auth/subject-id.ts';
 import type { WallMs } from '../../clock/clock.ts';
-import type { LocalUserRow } from '../../state/users/types.ts';
+import type { LocalUserRow } from '../../state/identity/users/types.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';

@@ -9,7 +9,7 @@ import { Passwords } from '../../auth/passwords.ts';
 import { summaryOf } from '../../auth/principal.ts';
 import { hashSecret, sameHash } from '../../auth/secret.ts';
 import { SignInLimit } from '../../auth/sign-in-limit.ts';
-import type { LocalUserRow } from '../../state/users/types.ts';
+import type { LocalUserRow } from '../../state/identity/users/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { narrowedCaller } from '../../services/reauthorize.ts';
 import { whoAmI } from './session.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { GroupWorld } from '../../engine/testing/group-world.ts';
 import { planChange } from '../../shards/changes.ts';
 import { decodeCommand } from '../../state/codec.ts';
-import { RANGE_SCAN_ROWS } from '../../state/read/range-rows.ts';
+import { RANGE_SCAN_ROWS } from '../../state/shards/read/range-rows.ts';
 import type { CommandBody } from '../../state/types.ts';
 import { ShardJob } from './job.ts';
 import { resultOf } from './testing/clients.ts';

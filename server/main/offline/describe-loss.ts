@@ -1,6 +1,6 @@
 /** Tells the operator what is lost with a group that the surviving disk lacks. */
 import type { ShardRange } from '../../shards/types.ts';
-import type { LostGroup } from '../../state/lost-groups.ts';
+import type { LostGroup } from '../../state/shards/lost-groups.ts';
 
 function describeRange(range: ShardRange): string {
   return range

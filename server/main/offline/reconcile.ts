@@ -1,7 +1,7 @@
 /** Prepares the fork of several groups whose states are of different moments, and tells the operator what it could not repair. */
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { COMMAND } from '../../libraries/config/command-name.ts';
-import { findDiscrepancies } from '../../state/group-discrepancies.ts';
+import { findDiscrepancies } from '../../state/shards/group-discrepancies.ts';
 import type { Restriction } from '../../../lib/contract/restricted.ts';
 
 export interface Reconciled {

@@ -19,7 +19,7 @@ import { copyTo, keyUseOf, type SnapshotSummary, verifySnapshot } from '../../st
 import { removeDatabase } from '../../state/database-files.ts';
 import { StateFormatError } from '../../state/errors.ts';
 import { forkState, recordForks } from '../../state/fork.ts';
-import { LostGroups } from '../../state/lost-groups.ts';
+import { LostGroups } from '../../state/shards/lost-groups.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import type { ApplyInput } from '../../state/types.ts';
 import { Identity } from '../data-directory.ts';

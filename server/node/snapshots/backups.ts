@@ -3,7 +3,7 @@
  * thread that serves the client opens the copies and unlinks them at once, so that nothing is left behind if the process ends.
  *
  * `default` is copied last, so it has the policies of every value. Restrictions that it has lifted meanwhile are put back by the restore
- * (`server/state/group-discrepancies.ts`), so changes of policies never make a backup start again.
+ * (`server/state/shards/group-discrepancies.ts`), so changes of policies never make a backup start again.
  */
 import { rmSync } from 'node:fs';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';

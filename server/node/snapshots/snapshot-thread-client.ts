@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads';
 import type { LogPosition } from '../../../lib/contract/model.ts';
-import type { KnownEpochs } from '../../state/group-discrepancies.ts';
+import type { KnownEpochs } from '../../state/shards/group-discrepancies.ts';
 import type { KeyUse } from '../../state/encryption/key-ids.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
 import type { StateIdentity, StateMachine } from '../../state/types.ts';

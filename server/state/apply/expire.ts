@@ -12,11 +12,11 @@ import type { CommandBody, CommandResult } from '../types.ts';
 import { formatClock } from '../../clock/hlc.ts';
 import { AUDIT_ORDINALS } from '../schema.ts';
 import { TABLES } from '../tables/table.ts';
-import { expireArchives } from './archive.ts';
+import { expireArchives } from '../shards/apply/archive.ts';
 import type { ApplyContext } from './context.ts';
-import { forgetGiven } from './ranges.ts';
-import { forgetPeople } from './people.ts';
-import type { Budget } from './sweep.ts';
+import { forgetGiven } from '../shards/apply/ranges.ts';
+import { forgetPeople } from '../identity/apply/people.ts';
+import type { Budget } from '../shards/apply/sweep.ts';
 
 type ExpireBody = Extract<CommandBody, { type: 'expire' }>;
 

@@ -3,7 +3,7 @@ import { COMMAND_LEVEL_MAX, IDENTITY_LEVEL, PEOPLE_LEVEL } from '../../../lib/co
 import { UnknownCommandError } from '../errors.ts';
 import { FIRST_CHANGE } from '../genesis.ts';
 import type { CommandBody, CommandResult } from '../types.ts';
-import { recoverFromAudit } from '../users/from-audit.ts';
+import { recoverFromAudit } from '../identity/users/from-audit.ts';
 import type { ApplyContext } from './context.ts';
 
 export function applyRaiseLevel(context: ApplyContext, body: Extract<CommandBody, { type: 'raise-level' }>): CommandResult {

@@ -11,13 +11,13 @@ import { apiKeys, audit, cluster, entries, idempotency, lineages, meta, namespac
 import { markFormat } from '../ddl.ts';
 import { lazily } from '../lazily.ts';
 import { prepareNamespaceTables } from '../tables/namespace-rows.ts';
-import { deletionStatements } from './deletion-statements.ts';
-import { peopleStatements } from './people-statements.ts';
+import { deletionStatements } from '../entries/deletion-statements.ts';
+import { peopleStatements } from '../identity/people-statements.ts';
 import { retentionStatements } from './retention-statements.ts';
-import { shardStatements } from './shard-statements.ts';
+import { shardStatements } from '../shards/statements.ts';
 import { onKey, p, revisionRow, value } from './placeholders.ts';
 import { webhookStatements } from '../webhooks/statements.ts';
-import { userStatements } from '../users/statements.ts';
+import { userStatements } from '../identity/users/statements.ts';
 import { prepareRolloutStore } from '../rollouts/store.ts';
 import { prepareEncryptionRow } from '../encryption/schema.ts';
 import { prepareValueTables } from '../encryption/value-tables.ts';

@@ -4,8 +4,8 @@
  */
 import { ENTRY_TYPES } from '../../../lib/contract/model.ts';
 import type { ApplyContext } from '../apply/context.ts';
-import { findHead } from '../apply/entries.ts';
-import { applyWrite } from '../apply/write.ts';
+import { findHead } from '../entries/apply/entries.ts';
+import { applyWrite } from '../entries/apply/write.ts';
 import type { CommandResult, Operation } from '../types.ts';
 import { actorOf, awaitedPart, findRequest, recordStep, refuse, refusePurged, resultOf, wrongState } from './record.ts';
 import type { StoredChange } from './store.ts';

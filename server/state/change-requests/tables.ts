@@ -1,6 +1,6 @@
 /** Declarations and retention of the tables of change requests. */
 import type { ApplyContext } from '../apply/context.ts';
-import type { Budget } from '../apply/sweep.ts';
+import type { Budget } from '../shards/apply/sweep.ts';
 import type { TableDeclaration } from '../tables/declaration.ts';
 import { changeRequests, requestChanges, requestSteps } from './schema.ts';
 

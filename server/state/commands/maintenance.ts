@@ -1,7 +1,7 @@
 /** Commands that a leader proposes by itself. */
 import { applyExpire } from '../apply/expire.ts';
 import { applyRaiseLevel } from '../apply/raise-level.ts';
-import { applySweepDeletions } from '../apply/sweep-deletions.ts';
+import { applySweepDeletions } from '../entries/apply/sweep-deletions.ts';
 import type { Commands } from './declaration.ts';
 import { count } from './fields.ts';
 

@@ -1,7 +1,7 @@
 /** Applies the activation of a key and the steps of a rewrite. None needs a key: envelopes are opaque bytes here. */
 import type { ApplyContext } from '../apply/context.ts';
-import { changeRules, raiseGuard } from '../apply/documents.ts';
-import { isRewriting, refuseWhileMoving } from '../apply/registry.ts';
+import { changeRules, raiseGuard } from '../identity/apply/documents.ts';
+import { isRewriting, refuseWhileMoving } from '../shards/apply/registry.ts';
 import type { Commands } from '../commands/declaration.ts';
 import type { CommandResult } from '../types.ts';
 import { ENCRYPTION_FIELDS, type EncryptionCommandBody, REWRITE_START } from './types.ts';

@@ -1,8 +1,8 @@
 /** Applies the steps of a purge. Values, their hashes and request hashes are erased; all metadata stays. */
 import type { ApplyContext } from '../apply/context.ts';
-import { findHead } from '../apply/entries.ts';
-import { parseRegistry } from '../registry-content.ts';
-import { refuseWhileMoving } from '../apply/registry.ts';
+import { findHead } from '../entries/apply/entries.ts';
+import { parseRegistry } from '../shards/registry-content.ts';
+import { refuseWhileMoving } from '../shards/apply/registry.ts';
 import type { Commands } from '../commands/declaration.ts';
 import { applyRedact } from '../redaction/apply.ts';
 import { REDACT_FIELDS } from '../redaction/types.ts';

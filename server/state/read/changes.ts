@@ -14,9 +14,9 @@ import { AUDIT_ORDINALS, audit } from '../schema.ts';
 import type { AnswerOf, Query } from '../types.ts';
 import type { WatchChange, WatchCommand } from '../watch-types.ts';
 import { type AuditRecord, auditPlace } from './audit.ts';
-import type { HistoryReader } from './history.ts';
+import type { HistoryReader } from '../entries/read/history.ts';
 import type { ReadPoint } from './read-point.ts';
-import { type RevisionHeader, type ValueReader, answerBytes } from './revision-rows.ts';
+import { type RevisionHeader, type ValueReader, answerBytes } from '../entries/read/revision-rows.ts';
 import type { TermTable } from './terms.ts';
 import { isPurged } from '../stored-value.ts';
 

@@ -5,7 +5,7 @@ import { connectMemory } from '../database.ts';
 import { SqliteStateReader } from '../sqlite-state-reader.ts';
 import { prepareStatements } from '../apply/statements.ts';
 import { prepareHandlers } from './handlers.ts';
-import { OwnedRanges } from './owned-ranges.ts';
+import { OwnedRanges } from '../shards/read/owned-ranges.ts';
 import { TermTable } from './terms.ts';
 import { Keyring } from '../../libraries/encryption/keyring.ts';
 

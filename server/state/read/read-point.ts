@@ -5,9 +5,9 @@ import type { Ownership } from '../../shards/ownership.ts';
 import type { Connection } from '../database.ts';
 import { DirectSelect, namesOf } from '../direct-statements.ts';
 import { meta } from '../schema.ts';
-import type { Deletions } from '../deletions.ts';
-import type { KnownDeletions } from './pending-deletions.ts';
-import type { OwnedRanges } from './owned-ranges.ts';
+import type { Deletions } from '../entries/deletions.ts';
+import type { KnownDeletions } from '../entries/read/pending-deletions.ts';
+import type { OwnedRanges } from '../shards/read/owned-ranges.ts';
 
 export interface ReadPoint {
   readonly applied: LogPosition;

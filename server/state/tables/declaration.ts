@@ -1,7 +1,7 @@
 /** What the state machine has to know about a table besides its columns. */
 import type { AnySQLiteColumn, SQLiteTable } from 'drizzle-orm/sqlite-core';
 import type { ApplyContext } from '../apply/context.ts';
-import type { Budget } from '../apply/sweep.ts';
+import type { Budget } from '../shards/apply/sweep.ts';
 import type { CommandBody } from '../types.ts';
 
 /** Last format whose tables `ddl.ts` spells out. Later tables and columns are created from their declarations. */
@@ -21,7 +21,7 @@ export interface TableDeclaration {
    * What happens to rows when their namespace moves to another group.
    *
    * - `with-namespace`: they are copied and then dropped, without further code (`namespace-rows.ts`).
-   * - `custom`: `read/range-rows.ts` and `apply/import-rows.ts` copy them.
+   * - `custom`: `shards/read/range-rows.ts` and `shards/apply/import-rows.ts` copy them.
    * - `stays`: they belong to the group, for the given reason.
    */
   readonly move: 'with-namespace' | 'custom' | { readonly stays: string };

@@ -23,7 +23,7 @@ import {
 } from '../schema.ts';
 import type { TableDeclaration } from './declaration.ts';
 import { WEBHOOK_PROGRESS_TABLE } from '../webhooks/schema.ts';
-import { LOCAL_USERS_TABLE, USER_REMOVALS_TABLE } from '../users/schema.ts';
+import { LOCAL_USERS_TABLE, USER_REMOVALS_TABLE } from '../identity/users/schema.ts';
 import { ROLLOUT_TABLES } from '../rollouts/schema.ts';
 import { ENCRYPTION_TABLE } from '../encryption/schema.ts';
 import { HOLDS_TABLE } from '../holds/schema.ts';
@@ -83,7 +83,7 @@ export const TABLES: readonly TableDeclaration[] = [
     key: [archivedEvents.groupId, archivedEvents.id],
     unhashed: [archivedEvents.rowId],
     move: OF_LOG,
-    retention: 'by age, in apply/archive.ts',
+    retention: 'by age, in shards/apply/archive.ts',
   },
   {
     table: documents,
@@ -99,7 +99,7 @@ export const TABLES: readonly TableDeclaration[] = [
     key: [people.personId],
     unhashed: [people.rowId],
     move: OF_CLUSTER,
-    retention: 'by last sign-in, in apply/people.ts',
+    retention: 'by last sign-in, in identity/apply/people.ts',
   },
   {
     table: deletions,

@@ -9,7 +9,7 @@ import type { MoveProgress } from '../../../server/features/shards/move-attempt.
 import { planChange } from '../../../server/shards/changes.ts';
 import type { PrefixRoute } from '../../../server/shards/types.ts';
 import { type Registry, RegistryRouter } from '../../../server/shards/registry.ts';
-import { partitionOf } from '../../../server/state/partition.ts';
+import { partitionOf } from '../../../server/state/shards/partition.ts';
 import type { CommandBody, StateReader } from '../../../server/state/types.ts';
 import { Ledger } from '../client.ts';
 import type { Random } from '../random.ts';

@@ -5,7 +5,7 @@
 import { assert } from '../../../lib/kernel/assert.ts';
 import { covers } from '../../../server/shards/range.ts';
 import type { Registry } from '../../../server/shards/registry.ts';
-import { partitionOf } from '../../../server/state/partition.ts';
+import { partitionOf } from '../../../server/state/shards/partition.ts';
 
 /** One revision of a key, as a client or a replica tells it. */
 export interface Told {

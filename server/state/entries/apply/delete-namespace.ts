@@ -1,0 +1,33 @@
+/**
+ * Deletes a namespace and its entries. History and audit stay, and every entry gets a deletion as its newest revision. If there are many
+ * entries, `sweep-deletions` writes these later. Readers see them as deleted in either case.
+ */
+import type { CommandBody, CommandResult } from '../../types.ts';
+import type { ApplyContext } from '../../apply/context.ts';
+
+export function applyDeleteNamespace(context: ApplyContext, body: Extract<CommandBody, { type: 'delete-namespace' }>): CommandResult {
+  const { namespace } = body;
+  const { statements, position, timeMs } = context;
+  context.flushCounts();
+  const row = statements.namespace.get({ namespace });
+  if (row === undefined) return { kind: 'refused', code: 'namespace-not-found' };
+  if (body.ifEmpty === true && row.entries > 0) return { kind: 'refused', code: 'namespace-not-empty' };
+
+  const count = row.entries;
+  const message = `deleted with ${count === 1 ? '1 entry' : `${count} entries`}`;
+  const change = context.changeNumber();
+  const deletion = { namespace, term: position.term, index: position.index, timeMs, author: context.actor.name, message, change };
+  // Entries that an earlier, unfinished deletion has yet to end do not belong to this one.
+  const isAtOnce = change === null || (count <= context.endedAtOnceMax && context.deletions.of(namespace).length === 0);
+  if (isAtOnce) {
+    statements.insertTombstones.run(deletion);
+    statements.tombstoneHeads.run(deletion);
+  } else {
+    statements.insertDeletion.run(deletion);
+    context.deletionsChanged();
+  }
+  statements.deleteNamespace.run({ id: row.id });
+  context.forgetNamespace(namespace);
+  context.audit({ action: 'namespace.deleted', namespace, count, message });
+  return { kind: 'namespace-deleted', entriesDeleted: count };
+}

@@ -1,0 +1,88 @@
+/** Writes a batch of puts and deletes in one namespace: all or none of them, at one position. */
+import type { EntryType } from '../../../../lib/contract/model.ts';
+import { must } from '../../../../lib/kernel/assert.ts';
+import { descriptions } from '../../descriptions/schema.ts';
+import type { Change, CheckOperation, CommandBody, CommandResult, Operation, PutOperation } from '../../types.ts';
+import type { ApplyContext } from '../../apply/context.ts';
+import { type Head, type Refusal, currentState, deleteRevision, findHead, preconditionRefusal, putRevision } from './entries.ts';
+import { createNamespace } from './put-namespace.ts';
+import { storedOf } from '../../stored-value.ts';
+
+type WriteBody = Extract<CommandBody, { type: 'write' }>;
+
+function liveOf(head: Head | null): Head | null {
+  return head === null || head.deleted ? null : head;
+}
+
+/** Type of the value after a put: its own, otherwise the entry's, otherwise `text`. */
+function effectiveType(operation: PutOperation, head: Head | null): EntryType {
+  return operation.type ?? liveOf(head)?.type ?? 'text';
+}
+
+function judge(context: ApplyContext, operation: Operation, head: Head | null, ordinal: number): Refusal | null {
+  const live = liveOf(head);
+  const conflict = preconditionRefusal(context, operation, operation.key, live, ordinal);
+  if (conflict !== null) return conflict;
+  if (operation.op === 'check') return null;
+  if (operation.op !== 'put') return live === null ? { kind: 'refused', code: 'entry-not-found', operation: ordinal } : null;
+  const type = effectiveType(operation, head);
+  return operation.validFor.includes(type) ? null : { kind: 'refused', code: 'type-changed', operation: ordinal, type };
+}
+
+/** Whether a put leaves the value and the type of an entry as they are. */
+function keepsValue(
+  { statements }: ApplyContext,
+  { namespace, unchanged = [] }: WriteBody,
+  operation: PutOperation,
+  head: Head | null,
+): boolean {
+  const live = liveOf(head);
+  if (live === null || effectiveType(operation, head) !== live.type) return false;
+  if (unchanged.some(({ key, revision }) => key === operation.key && revision === live.revision)) return true;
+  return statements.revision.get({ namespace, key: operation.key, revision: live.revision })?.value === storedOf(operation);
+}
+
+function perform(context: ApplyContext, body: WriteBody, operation: Exclude<Operation, CheckOperation>, head: Head | null): Change {
+  const { namespace, message } = body;
+  const { key } = operation;
+  if (operation.op === 'delete')
+    return deleteRevision(context, must(head, 'a delete was judged by a live entry'), { namespace, key }, message);
+  const { description } = operation;
+  if (description !== undefined) context.store(descriptions, { namespace, key, description });
+  if (
+    operation.op === 'put' &&
+    (description === undefined || body.blind?.includes(key) === true || !keepsValue(context, body, operation, head))
+  )
+    return putRevision(context, head, { namespace, key, value: storedOf(operation), type: effectiveType(operation, head), message });
+  const entry = currentState(context, key, must(head, 'only a live entry is described'));
+  context.audit({ action: 'config.described', namespace, key, message });
+  return { op: 'describe', created: false, previousRevision: entry.revision, entry };
+}
+
+export function applyWrite(context: ApplyContext, body: WriteBody): CommandResult {
+  const { namespace, operations } = body;
+  const exists = context.namespaceExists(namespace);
+  if (!exists && !body.createNamespace) return { kind: 'refused', code: 'namespace-not-found' };
+
+  // The codec makes sure that the keys of a batch are distinct. Every operation can therefore be judged by the stored state, before any
+  // takes effect.
+  const heads = operations.map((operation) => findHead(context, namespace, operation.key));
+  for (const [ordinal, operation] of operations.entries()) {
+    const refusal = judge(context, operation, heads[ordinal] ?? null, ordinal);
+    if (refusal !== null) return refusal;
+  }
+
+  const isChanged = operations.some(({ op }) => op !== 'check');
+  if (!isChanged) return { kind: 'written', namespaceCreated: false, changes: [] };
+  if (!exists) createNamespace(context, namespace, '', '');
+  const changes: Change[] = [];
+  let delta = 0;
+  for (const [ordinal, operation] of operations.entries()) {
+    if (operation.op === 'check') continue;
+    const change = perform(context, body, operation, heads[ordinal] ?? null);
+    changes.push(change);
+    delta += change.op === 'delete' ? -1 : change.created ? 1 : 0;
+  }
+  if (changes.some(({ op }) => op !== 'describe')) context.changed(namespace, delta);
+  return { kind: 'written', namespaceCreated: !exists, changes };
+}

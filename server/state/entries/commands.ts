@@ -1,0 +1,91 @@
+/** Commands that change entries and namespaces. */
+import { ENTRY_TYPES } from '../../../lib/contract/model.ts';
+import { applyDeleteNamespace } from './apply/delete-namespace.ts';
+import { applyPutNamespace } from './apply/put-namespace.ts';
+import { applyRestore } from './apply/restore.ts';
+import { applyWrite } from './apply/write.ts';
+import { fail } from '../codec-fields.ts';
+import type { CheckOperation, DeleteOperation, DescribeOperation, Operation, Precondition, PutOperation } from '../types.ts';
+import type { Commands } from '../commands/declaration.ts';
+import {
+  type Field,
+  type Shape,
+  added,
+  checked,
+  count,
+  envelope,
+  flag,
+  list,
+  named,
+  needing,
+  nullable,
+  object,
+  oneOf,
+  orElse,
+  text,
+  union,
+  value,
+} from '../commands/fields.ts';
+import { UNCHANGED } from '../change-requests/types.ts';
+
+/** Most operations in one command, because each is an ordinal in the id of an audit event. The API allows 128. */
+const OPERATIONS_MAX = 200;
+
+const otherGroup = needing(2, text);
+
+/** Term and index. The group follows if it is not the one that the command goes to. */
+const version: Field<NonNullable<Precondition['ifMatch']>> = {
+  pack: ({ term, index, group }, to) => (group === undefined ? [term, index] : [term, index, otherGroup.pack(group, to)]),
+  unpack(stored, path, from) {
+    if (!Array.isArray(stored) || stored.length > 3) return fail(path, 'a position');
+    const position = { term: count.unpack(stored[0], path, from), index: count.unpack(stored[1], path, from) };
+    return stored.length === 2 ? position : { ...position, group: otherGroup.unpack(stored[2], path, from) };
+  },
+};
+
+const precondition: Shape<Precondition> = { ifMatch: orElse(version, null), ifAbsent: orElse(flag, false) };
+
+const operation = union<'op', Operation>('op', {
+  put: object<PutOperation>({
+    op: oneOf(['put']),
+    key: text,
+    value: named('valueBytes', value),
+    type: nullable(oneOf(ENTRY_TYPES)),
+    validFor: list(oneOf(ENTRY_TYPES)),
+    ...precondition,
+    description: added(4, text),
+    envelope,
+  }),
+  delete: object<DeleteOperation>({ op: oneOf(['delete']), key: text, ...precondition }),
+  check: needing(3, object<CheckOperation>({ op: oneOf(['check']), key: text, ...precondition })),
+  describe: needing(4, object<DescribeOperation>({ op: oneOf(['describe']), key: text, description: text, ...precondition })),
+});
+
+const operations = checked(list(operation), (all, coding) => {
+  const { length } = all;
+  if (length === 0 || length > OPERATIONS_MAX) coding.reject(`a write has 1 to ${OPERATIONS_MAX} operations, not ${length}`);
+  // `apply` checks every operation against the state before the batch, which is only right for distinct keys.
+  if (length > 1 && new Set(all.map(({ key }) => key)).size < length) coding.reject('a write names a key at most once, not twice');
+});
+
+export const ENTRY_COMMANDS: Commands<'write' | 'restore' | 'put-namespace' | 'delete-namespace'> = {
+  write: {
+    level: 1,
+    scope: 'namespace',
+    fields: { namespace: text, operations, message: text, createNamespace: flag, blind: added(4, list(text)), unchanged: UNCHANGED },
+    apply: applyWrite,
+  },
+  restore: {
+    level: 1,
+    scope: 'namespace',
+    fields: { namespace: text, key: text, revision: count, message: text, ...precondition },
+    apply: applyRestore,
+  },
+  'put-namespace': {
+    level: 1,
+    scope: 'namespace',
+    fields: { namespace: text, description: nullable(text), owner: nullable(text) },
+    apply: applyPutNamespace,
+  },
+  'delete-namespace': { level: 1, scope: 'namespace', fields: { namespace: text, ifEmpty: added(4, flag) }, apply: applyDeleteNamespace },
+};

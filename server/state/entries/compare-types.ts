@@ -1,0 +1,46 @@
+/** Queries that compare namespaces, or read them at an earlier time. They are part of the contract in `types.ts`. */
+import type { EntryState, RevisionRow } from '../types.ts';
+
+/** An entry with a hash of its value, so that equal values have equal prints. */
+export interface PrintRow extends EntryState {
+  /** Null if the caller may not reveal the value. */
+  readonly print: string | null;
+  /** Whether the value is left out because it is restricted. */
+  readonly restricted?: boolean | undefined;
+  readonly description?: string | undefined;
+  /** Length of the value in characters of JavaScript. */
+  readonly length: number;
+  /** Start of the value, if the query asks for it. */
+  readonly preview?: string | undefined;
+}
+
+export interface CompareQueries {
+  /**
+   * Entries of a namespace in the order of their keys, with hashes instead of values. The limits are those of `entries`; `bytesMax` counts
+   * the values that are read.
+   */
+  prints: {
+    readonly q: {
+      readonly namespace: string;
+      readonly prefix: string;
+      readonly after: string | null;
+      readonly asOf: number | null;
+      readonly rowsMax: number;
+      readonly bytesMax: number;
+      readonly previews?: boolean | undefined;
+    };
+    readonly a: {
+      readonly rows: readonly PrintRow[];
+      readonly more: boolean;
+      readonly asOfGone: boolean;
+      readonly namespaceExists: boolean;
+    };
+  };
+  /** Deleted ones among these keys, each as the revision that deleted it. */
+  lastDeletions: {
+    readonly q: { readonly namespace: string; readonly keys: readonly string[] };
+    readonly a: readonly RevisionRow[];
+  };
+  /** Index of the last command at or before a time; null if the history no longer reaches back to it. */
+  indexAt: { readonly q: { readonly namespace: string; readonly atMs: number }; readonly a: number | null };
+}

@@ -1,0 +1,28 @@
+/** The query by path (namespace, `/`, key), for Consul's protocol. It is part of the contract in `types.ts`. */
+import type { EntryRow } from './row-types.ts';
+import type { Scope } from '../types.ts';
+
+/** One question: for the first of several entries that exists, or for all entries whose path begins with a text. */
+export type PathAsk =
+  | { readonly names: readonly { readonly namespace: string; readonly key: string }[] }
+  | { readonly prefix: string; readonly values: boolean };
+
+export interface PathRow extends EntryRow {
+  /** Numbers of the changes that created the entry and last changed it; 0 below level 3. */
+  readonly changes: { readonly created: number; readonly last: number };
+}
+
+export interface PathAnswer {
+  /** Rows in the order of namespace and key. */
+  readonly rows: readonly PathRow[];
+  /** Greatest number of a change within the question, deletions included, for each namespace that has one. */
+  readonly indexes: readonly { readonly namespace: string; readonly index: number }[];
+}
+
+export interface PathQueries {
+  /** Answers all questions from one state, or none if the entries have more than `bytesMax`. */
+  paths: {
+    readonly q: { readonly asks: readonly PathAsk[]; readonly scope: Scope; readonly bytesMax: number };
+    readonly a: { readonly answers: readonly PathAnswer[]; readonly isTooLarge: boolean };
+  };
+}

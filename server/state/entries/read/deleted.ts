@@ -1,0 +1,87 @@
+/**
+ * Reads the deleted keys of a namespace in their order, now or as of an earlier index. They can be restored, also in a deleted namespace.
+ *
+ * Deleted keys have no index of their own, because people ask for them only now and then. Each call reads a bounded number of keys, live
+ * ones included, and says in `next` where to continue.
+ */
+import { and, asc, eq, sql } from 'drizzle-orm';
+import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
+import { entries, revisions } from '../../schema.ts';
+import type { AnswerOf, Query } from '../../types.ts';
+import { type EntryScan, effectiveAsOf, entryIndex, inRange, keyRange, liveFields, revisionIdAsOf } from './list.ts';
+import type { PendingDeletions } from './pending-deletions.ts';
+import type { ReadPoint } from '../../read/read-point.ts';
+import { type RevisionHeader, revisionFields, revisionRow } from './revision-rows.ts';
+
+const p = sql.placeholder;
+
+/** Most keys that one call reads. */
+export const DELETED_SCAN_ROWS = 10_000;
+
+function prepareStatements(db: BetterSQLite3Database) {
+  return {
+    /** Last key that a call reads. */
+    scanEnd: db
+      .select({ key: entries.key })
+      .from(entries)
+      .where(inRange())
+      .orderBy(asc(entries.key))
+      .limit(1)
+      .offset(DELETED_SCAN_ROWS - 1)
+      .prepare(),
+    now: db
+      .select(liveFields)
+      .from(entries)
+      .innerJoin(revisions, eq(revisions.id, entries.revisionId))
+      .where(and(inRange(), sql`${entries.deleted} = 1`))
+      .orderBy(asc(entries.key))
+      .limit(p('rows'))
+      .prepare(),
+    asOf: db
+      .select(revisionFields)
+      .from(entries)
+      .innerJoin(
+        revisions,
+        sql`${revisions.id} = CASE WHEN ${entryIndex} <= ${p('asOf')} THEN ${entries.revisionId} ELSE ${revisionIdAsOf} END`,
+      )
+      .where(and(inRange(), sql`(${entries.deleted} = 1 OR ${entryIndex} > ${p('asOf')})`, sql`${revisions.deleted} = 1`))
+      .orderBy(asc(entries.key))
+      .limit(p('rows'))
+      .prepare(),
+  };
+}
+
+/** Merges both lists in the order that SQLite has for keys. */
+function inOrder(written: readonly RevisionHeader[], ended: readonly RevisionHeader[]): readonly RevisionHeader[] {
+  if (ended.length === 0) return written;
+  return [...written, ...ended].toSorted((a, b) => Buffer.compare(Buffer.from(a.key), Buffer.from(b.key)));
+}
+
+export function prepareDeleted(
+  db: BetterSQLite3Database,
+  scan: EntryScan,
+  ended: PendingDeletions,
+): (query: Query<'deleted'>, moment: ReadPoint) => AnswerOf<'deleted'> {
+  const statements = prepareStatements(db);
+  return (query, moment) => {
+    const { namespace, rowsMax } = query;
+    const asOf = effectiveAsOf(query.asOf, moment);
+    const whole = keyRange(query.prefix, query.after);
+    const end = statements.scanEnd.get({ namespace, from: whole.from, to: whole.to });
+    const range = end === undefined ? whole : { from: whole.from, to: `${end.key}\0` };
+    const bounds = { namespace, from: range.from, to: range.to, rows: rowsMax + 1 };
+    const written = asOf === null ? statements.now.all(bounds) : statements.asOf.all({ ...bounds, asOf });
+    const headers = inOrder(written, ended.page(namespace, range, asOf, bounds.rows, moment)).slice(0, bounds.rows);
+
+    const shown = headers.slice(0, rowsMax);
+    const last = shown.at(-1);
+    const cut = headers.length > rowsMax && last !== undefined ? last.key : null;
+    const covered = cut === null ? range : { from: range.from, to: `${cut}\0` };
+    return {
+      rows: shown.map((header) => revisionRow(header, null)),
+      next: cut ?? end?.key ?? null,
+      asOfGone: scan.isGone(namespace, covered, asOf, moment),
+      namespaceExists: scan.exists(namespace),
+    };
+  };
+}

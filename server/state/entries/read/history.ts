@@ -1,0 +1,72 @@
+/** Reads the kept revisions of one key. */
+import { and, desc, eq, sql } from 'drizzle-orm';
+import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
+import { entries, revisions } from '../../schema.ts';
+import type { AnswerOf, Query, RevisionRow } from '../../types.ts';
+import type { PendingDeletions } from './pending-deletions.ts';
+import type { ReadPoint } from '../../read/read-point.ts';
+import { type RevisionHeader, type ValueReader, answerBytes, revisionFields, revisionRow } from './revision-rows.ts';
+import { isPurged } from '../../stored-value.ts';
+
+const p = sql.placeholder;
+
+/** Most bytes in a page of history, not counting the last row. */
+export const HISTORY_BYTES_MAX = 16 * 1024 * 1024;
+
+/** Greater than every revision. */
+const NO_REVISION = Number.MAX_SAFE_INTEGER;
+
+export interface HistoryReader {
+  readonly revision: (query: Query<'revision'>, moment: ReadPoint) => AnswerOf<'revision'>;
+  readonly history: (query: Query<'history'>, moment: ReadPoint) => AnswerOf<'history'>;
+  /** Reads a kept revision without its value. */
+  readonly header: (namespace: string, key: string, revision: number) => RevisionHeader | null;
+}
+
+export function prepareHistory(db: BetterSQLite3Database, valueOf: ValueReader, ended: PendingDeletions): HistoryReader {
+  const ofKey = and(eq(revisions.namespace, p('namespace')), eq(revisions.key, p('key')));
+  const one = db
+    .select(revisionFields)
+    .from(revisions)
+    .where(and(ofKey, eq(revisions.revision, p('revision'))))
+    .prepare();
+  const page = db
+    .select(revisionFields)
+    .from(revisions)
+    .where(and(ofKey, sql`${revisions.revision} < ${p('before')}`))
+    .orderBy(desc(revisions.revision))
+    .limit(p('rows'))
+    .prepare();
+  const oldest = db
+    .select({ revision: entries.oldestRevision })
+    .from(entries)
+    .where(and(eq(entries.namespace, p('namespace')), eq(entries.key, p('key'))))
+    .prepare();
+
+  const withValue = (header: RevisionHeader): RevisionRow =>
+    revisionRow(header, header.deleted === 1 || isPurged(header) ? null : valueOf(header));
+  const header = (namespace: string, key: string, revision: number): RevisionHeader | null => one.get({ namespace, key, revision }) ?? null;
+
+  return {
+    header,
+    revision: ({ namespace, key, revision }, moment) => {
+      const last = ended.newestOf(namespace, key, moment);
+      const found = last?.revision === revision ? last : header(namespace, key, revision);
+      return found === null ? null : withValue(found);
+    },
+    history: ({ namespace, key, beforeRevision, rowsMax }, moment) => {
+      const before = beforeRevision ?? NO_REVISION;
+      const written = page.all({ namespace, key, before, rows: rowsMax + 1 });
+      const last = ended.newestOf(namespace, key, moment);
+      const headers = last !== null && last.revision < before ? [last, ...written].slice(0, rowsMax + 1) : written;
+      const rows: RevisionRow[] = [];
+      let bytes = 0;
+      for (const found of headers.slice(0, rowsMax)) {
+        bytes += answerBytes(found, true);
+        if (rows.length > 0 && bytes > HISTORY_BYTES_MAX) break;
+        rows.push(withValue(found));
+      }
+      return { rows, more: rows.length < headers.length, oldestKept: oldest.get({ namespace, key })?.revision ?? null };
+    },
+  };
+}

@@ -1,0 +1,148 @@
+/**
+ * Reads entries by their path (namespace, `/`, key) for Consul's protocol, with the numbers of the changes that created and last changed
+ * them, and the greatest number within the question, deletions included. Deleted namespaces count as well, because a client that waits
+ * there must never see the number fall.
+ */
+import { and, asc, eq, sql } from 'drizzle-orm';
+import { namespacesAbove, rangeWithin } from '../../../../lib/contract/paths.ts';
+import { ROOT_NAMESPACE } from '../../../../lib/contract/hierarchy.ts';
+import { inScope } from '../../access.ts';
+import type { Connection } from '../../database.ts';
+import { DirectSelect, namesOf } from '../../direct-statements.ts';
+import { entries, namespaces, revisions } from '../../schema.ts';
+import type { AnswerOf, PathAnswer, PathAsk, PathRow, Query } from '../../types.ts';
+import { changesOf } from './change-numbers.ts';
+import { type KeyRange, inRange, keyRange, liveFields } from './list.ts';
+import type { ReadPoint } from '../../read/read-point.ts';
+import { type ValueReader, answerBytes, entryRow } from './revision-rows.ts';
+import type { NextNamespace } from './search.ts';
+
+const p = sql.placeholder;
+const PAGE_ROWS = 500;
+const pathFields = { ...liveFields, createdChange: entries.createdChange, lastChange: entries.lastChange };
+
+function prepareStatements({ sqlite, db }: Connection) {
+  const live = db
+    .select(pathFields)
+    .from(entries)
+    .innerJoin(revisions, eq(revisions.id, entries.revisionId))
+    .where(and(sql`${entries.deleted} = 0`, inRange(), sql`coalesce(${entries.lastChange}, 0) >= ${p('floor')}`))
+    .orderBy(asc(entries.key))
+    .limit(p('rows'));
+  return {
+    live: new DirectSelect(sqlite, live, namesOf(pathFields)),
+    last: db
+      .select({ rows: sql<number>`count(*)`, last: sql<number | null>`max(${entries.lastChange})` })
+      .from(entries)
+      .where(inRange())
+      .prepare(),
+    ofNamespace: db
+      .select({ last: namespaces.lastChange })
+      .from(namespaces)
+      .where(eq(namespaces.namespace, p('namespace')))
+      .prepare(),
+  };
+}
+
+type LivePath = ReturnType<ReturnType<typeof prepareStatements>['live']['all']>[number];
+
+/** Collects the entries of one query, and counts their bytes. */
+class Budget {
+  #left: number;
+  constructor(bytesMax: number) {
+    this.#left = bytesMax;
+  }
+  get isOver(): boolean {
+    return this.#left < 0;
+  }
+  take(bytes: number): void {
+    this.#left -= bytes;
+  }
+}
+
+export function preparePaths(
+  connection: Connection,
+  valueOf: ValueReader,
+  nextNamespace: NextNamespace,
+): (query: Query<'paths'>, moment: ReadPoint) => AnswerOf<'paths'> {
+  const statements = prepareStatements(connection);
+
+  /** Greatest number of a change in the range; 0 if there never was one. */
+  const lastIn = (namespace: string, range: KeyRange, isWhole: boolean, { changeFloor, deletions }: ReadPoint): number => {
+    const known = isWhole ? statements.ofNamespace.get({ namespace })?.last : null;
+    if (known !== null && known !== undefined) return Math.max(known, changeFloor);
+    const { rows, last } = statements.last.get({ namespace, ...range }) ?? { rows: 0, last: null };
+    return rows === 0 ? 0 : Math.max(last ?? 0, changeFloor, deletions.floorOf(namespace, null));
+  };
+
+  /** Live entries of the range, without those whose namespace was deleted, written or not. */
+  const liveIn = (namespace: string, range: KeyRange, rows: number, { deletions }: ReadPoint): readonly LivePath[] =>
+    statements.live.all({ namespace, ...range, rows, floor: deletions.floorOf(namespace, null) });
+
+  /** Namespaces that have or had entries, and that the prefix can match. */
+  const touched = (prefix: string, { ownership }: ReadPoint): readonly string[] => {
+    const names = new Set(namespacesAbove(prefix));
+    for (let name = nextNamespace(prefix); name?.startsWith(prefix) === true; name = nextNamespace(`${name}\0`)) names.add(name);
+    return [...names.add(ROOT_NAMESPACE)].filter((name) => ownership.keeps(name));
+  };
+
+  const rowsIn = (namespace: string, keyPrefix: string, values: boolean, moment: ReadPoint, budget: Budget): readonly PathRow[] => {
+    const rows: PathRow[] = [];
+    for (let after: string | null = null; !budget.isOver;) {
+      const page = liveIn(namespace, keyRange(keyPrefix, after), PAGE_ROWS, moment);
+      for (const header of page) {
+        budget.take(answerBytes(header, values));
+        if (budget.isOver) break;
+        rows.push(rowOf(header, values, moment));
+      }
+      if (page.length < PAGE_ROWS) break;
+      after = page.at(-1)?.key ?? null;
+    }
+    return rows;
+  };
+
+  const rowOf = (header: LivePath, values: boolean, { changeFloor }: ReadPoint): PathRow => ({
+    ...entryRow(header, values ? valueOf(header) : undefined),
+    changes: changesOf(header, changeFloor) ?? { created: 0, last: 0 },
+  });
+
+  /**
+   * Finds the first of several entries that exists. The missing ones before it count for the index too: if one of them comes back, the
+   * answer changes.
+   */
+  const firstOf = (names: Extract<PathAsk, { names: unknown }>['names'], moment: ReadPoint, budget: Budget): PathAnswer => {
+    const indexes: { namespace: string; index: number }[] = [];
+    for (const { namespace, key } of names) {
+      if (!moment.ownership.keeps(namespace)) continue;
+      const range = { from: key, to: `${key}\0` };
+      const index = lastIn(namespace, range, false, moment);
+      if (index > 0) indexes.push({ namespace, index });
+      const [header] = liveIn(namespace, range, 1, moment);
+      if (header === undefined) continue;
+      budget.take(answerBytes(header, true));
+      return { rows: budget.isOver ? [] : [rowOf(header, true, moment)], indexes };
+    }
+    return { rows: [], indexes };
+  };
+
+  const allOf = (prefix: string, values: boolean, scope: Query<'paths'>['scope'], moment: ReadPoint, budget: Budget): PathAnswer => {
+    const rows: PathRow[] = [];
+    const indexes: { namespace: string; index: number }[] = [];
+    for (const namespace of touched(prefix, moment)) {
+      const range = rangeWithin(prefix, namespace);
+      if (range === null || !inScope(scope, namespace)) continue;
+      const index = lastIn(namespace, keyRange(range.keyPrefix, null), range.keyPrefix === '', moment);
+      if (index > 0) indexes.push({ namespace, index });
+      for (const row of rowsIn(namespace, range.keyPrefix, values, moment, budget)) rows.push(row);
+    }
+    return { rows, indexes };
+  };
+
+  return ({ asks, scope, bytesMax }, moment) => {
+    const budget = new Budget(bytesMax);
+    const answers = asks.map((ask) =>
+      'names' in ask ? firstOf(ask.names, moment, budget) : allOf(ask.prefix, ask.values, scope, moment, budget),
+    );
+    return budget.isOver ? { answers: [], isTooLarge: true } : { answers, isTooLarge: false };
+  };
+}

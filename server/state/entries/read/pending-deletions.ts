@@ -1,0 +1,73 @@
+/** Adds deletions that are not written yet to what readers see: those of entries whose namespace is being swept. */
+import { and, asc, eq, sql } from 'drizzle-orm';
+import type { Connection } from '../../database.ts';
+import { type DeletionRow, Deletions, NO_DELETIONS } from '../deletions.ts';
+import { deletions, entries, revisions } from '../../schema.ts';
+import type { KeyRange } from './list.ts';
+import type { ReadPoint } from '../../read/read-point.ts';
+import { type RevisionHeader, revisionFields } from './revision-rows.ts';
+
+const p = sql.placeholder;
+
+/** Caches the unfinished deletions. They are valid while the index of their last change stays the same. */
+export class KnownDeletions {
+  readonly #rows: () => readonly DeletionRow[];
+  #index = 0;
+  #deletions = NO_DELETIONS;
+
+  constructor({ db }: Connection) {
+    const select = db.select().from(deletions).orderBy(asc(deletions.id)).prepare();
+    this.#rows = () => select.all();
+  }
+
+  /** The deletions at this index. To be called within the transaction that has read the index. */
+  at(deletionsIndex: number): Deletions {
+    if (deletionsIndex !== this.#index) {
+      this.#deletions = deletionsIndex === 0 ? NO_DELETIONS : new Deletions(this.#rows());
+      this.#index = deletionsIndex;
+    }
+    return this.#deletions;
+  }
+}
+
+/** The deletion of an entry as a revision, derived from its newest one. */
+function deletionOf(newest: RevisionHeader, deletion: DeletionRow): RevisionHeader {
+  const { positionTerm, positionIndex, timeMs, author, message } = deletion;
+  const at = { positionTerm, positionIndex, timeMs, author, message, origin: null };
+  return { ...newest, ...at, revision: newest.revision + 1, deleted: 1, hash: null, bytes: null };
+}
+
+export interface PendingDeletions {
+  /** The unwritten deletion of a key as its newest revision; null if there is none, so that the rows are right. */
+  newestOf(namespace: string, key: string, moment: ReadPoint): RevisionHeader | null;
+  /** Unwritten deletions in a range of keys, in order, as of an index. */
+  page(namespace: string, range: KeyRange, asOf: number | null, rows: number, moment: ReadPoint): readonly RevisionHeader[];
+}
+
+export function preparePendingDeletions({ db }: Connection): PendingDeletions {
+  const ended = db
+    .select({ ...revisionFields, lastChange: entries.lastChange })
+    .from(entries)
+    .innerJoin(revisions, eq(revisions.id, entries.revisionId))
+    .where(
+      and(
+        eq(entries.namespace, p('namespace')),
+        sql`${entries.deleted} = 0`,
+        sql`${entries.key} >= ${p('from')}`,
+        sql`${entries.key} < ${p('to')}`,
+        sql`coalesce(${entries.lastChange}, 0) < ${p('floor')}`,
+      ),
+    )
+    .orderBy(asc(entries.key))
+    .limit(p('rows'))
+    .prepare();
+  const page: PendingDeletions['page'] = (namespace, { from, to }, asOf, rows, moment) => {
+    const floor = moment.deletions.floorOf(namespace, asOf);
+    if (floor === 0) return [];
+    return ended.all({ namespace, from, to, floor, rows }).flatMap(({ lastChange, ...newest }) => {
+      const deletion = moment.deletions.endOf(namespace, lastChange);
+      return deletion === null ? [] : [deletionOf(newest, deletion)];
+    });
+  };
+  return { page, newestOf: (namespace, key, moment) => page(namespace, { from: key, to: `${key}\0` }, null, 1, moment)[0] ?? null };
+}

@@ -1,0 +1,214 @@
+/**
+ * Searches the entries of all namespaces in a scope, in the order of namespace and key.
+ *
+ * A match is a part of a key or value, without regard to case as JavaScript's `toLowerCase` defines it (ASCII and most other scripts, no
+ * locale). Each call reads a bounded number of rows and bytes, returns what it found, perhaps nothing, and says in `next` where to
+ * continue.
+ */
+import { asc, sql } from 'drizzle-orm';
+import { type NameRange, inScope, namespaceRanges } from '../../access.ts';
+import type { Connection } from '../../database.ts';
+import { DirectSelect } from '../../direct-statements.ts';
+import type { Place, CandidateFinder } from '../../search-index/candidate-entries.ts';
+import { entries } from '../../schema.ts';
+import type { AnswerOf, EntryRow, Query } from '../../types.ts';
+import { type EntryScan, effectiveAsOf, keyRange, upTo } from './list.ts';
+import type { ReadPoint } from '../../read/read-point.ts';
+import { type RevisionHeader, type ValueReader, answerBytes, entryRow } from './revision-rows.ts';
+import { enclosingScope } from '../../../../lib/contract/scope.ts';
+import { isRestricted } from '../../../../lib/contract/restricted.ts';
+import { isPurged } from '../../stored-value.ts';
+
+/** Most entries and namespaces that one call reads. */
+export const SEARCH_SCAN_ROWS = 2000;
+/** Most bytes of values that one call reads, not counting the last value. */
+export const SEARCH_SCAN_BYTES = 16 * 1024 * 1024;
+/** The same limits for encrypted values. Such a search makes many calls in a row, and other reads wait for one of them. */
+const DECRYPT_ROWS = 64;
+const DECRYPT_BYTES = 256 * 1024;
+const PAGE_ROWS = 200;
+
+/** Returns the first name at or after `from` with a row in `entries`, live or not. */
+export type NextNamespace = (from: string) => string | null;
+
+export function prepareNextNamespace({ sqlite, db }: Connection): NextNamespace {
+  const query = db
+    .select({ namespace: entries.namespace })
+    .from(entries)
+    .where(sql`${entries.namespace} >= ${sql.placeholder('from')}`)
+    .orderBy(asc(entries.namespace))
+    .limit(1);
+  const select = new DirectSelect(sqlite, query, ['namespace']);
+  return (from) => select.get({ from })?.namespace ?? null;
+}
+
+export interface SearchTools {
+  readonly scan: EntryScan;
+  readonly valueOf: ValueReader;
+  readonly nextNamespace: NextNamespace;
+  /** Finds entries that may contain a text; returns null if the index cannot help. */
+  readonly places: CandidateFinder;
+  /** Whether values may be encrypted. The index has only the keys of those. */
+  readonly hasEnvelopes: () => boolean;
+}
+
+/** One call: its matches, and the work that it may still do. */
+class Search {
+  readonly rows: EntryRow[] = [];
+  gone = false;
+  readonly scanned: { all: number; readonly upToRow: number[] } | undefined;
+  /** Last entry that was read. */
+  #seen: Place | null;
+  #scanRows = SEARCH_SCAN_ROWS;
+  #scanBytes = SEARCH_SCAN_BYTES;
+  #answerBytes = 0;
+  readonly #tools: SearchTools;
+  readonly #query: Query<'search'>;
+  readonly #moment: ReadPoint;
+  readonly #asOf: number | null;
+  readonly #needle: string;
+
+  constructor(tools: SearchTools, query: Query<'search'>, moment: ReadPoint) {
+    this.#tools = tools;
+    this.#query = query;
+    this.#moment = moment;
+    this.#asOf = effectiveAsOf(query.asOf, moment);
+    this.#needle = query.search.toLowerCase();
+    this.#seen = query.after;
+    if (query.inValue && query.search !== '' && tools.hasEnvelopes()) {
+      const { groups = 1 } = query;
+      this.scanned = { all: 0, upToRow: [] };
+      // One more for the namespace in which it continues.
+      this.#scanRows = Math.ceil(DECRYPT_ROWS / groups) + 1;
+      this.#scanBytes = DECRYPT_BYTES / groups;
+    }
+    // The state cannot be searched any more if the group has received or lost whole namespaces since.
+    this.gone = this.#asOf !== null && moment.ownership.hasChangedSince(this.#asOf);
+  }
+
+  /** Place to continue from; null before the first entry was read. */
+  get seen(): Place | null {
+    return this.#seen;
+  }
+
+  /** Searches the names in a range. False if it had to stop before the end. */
+  range(range: NameRange): boolean {
+    const start = this.#seen;
+    let from = start !== null && start.namespace > range.from ? start.namespace : range.from;
+    for (;;) {
+      const namespace = this.#tools.nextNamespace(from);
+      if (namespace === null || (range.to !== null && namespace >= range.to)) return true;
+      // Skipped before the budget is checked, because a cursor must not name a namespace outside the scope.
+      if (!inScope(this.#query.scope, namespace)) {
+        from = `${namespace}\0`;
+        continue;
+      }
+      // Without a key, the place is before all keys of this namespace.
+      if (this.#scanRows-- <= 0) {
+        if (this.#seen?.namespace !== namespace) this.#seen = { namespace, key: '' };
+        return false;
+      }
+      if (!this.#moment.ownership.keeps(namespace)) {
+        from = `${namespace}\0`;
+        continue;
+      }
+      const after = start !== null && start.namespace === namespace ? start.key : null;
+      if (!this.#namespace(namespace, after)) return false;
+      from = `${namespace}\0`;
+    }
+  }
+
+  /** Searches only these entries. False if it had to stop before the end. */
+  among(places: readonly Place[]): boolean {
+    this.#scanRows = Infinity;
+    for (const { namespace, key } of places) {
+      if (!this.#moment.ownership.keeps(namespace) || !inScope(this.#query.scope, namespace)) continue;
+      const range = { from: key, to: `${key}\0` };
+      const [header] = this.#tools.scan.page(namespace, range, this.#asOf, 1, this.#moment);
+      if (this.#tools.scan.isGone(namespace, range, this.#asOf, this.#moment)) this.gone = true;
+      if (header !== undefined && !this.#take(header)) return false;
+    }
+    return true;
+  }
+
+  /** Allows as much work again, because nothing was found yet. */
+  renew(): void {
+    this.#scanRows = SEARCH_SCAN_ROWS;
+    this.#scanBytes = SEARCH_SCAN_BYTES;
+  }
+
+  #namespace(namespace: string, after: string | null): boolean {
+    let cursor = after;
+    for (;;) {
+      const range = keyRange(this.#query.prefix, cursor);
+      const rows = Math.min(PAGE_ROWS, this.#scanRows + 1);
+      const headers = this.#tools.scan.page(namespace, range, this.#asOf, rows, this.#moment);
+      const last = headers[rows - 1];
+      // Checking the rest of the namespace for each page would take quadratic time.
+      if (this.#tools.scan.isGone(namespace, last === undefined ? range : upTo(range, last.key), this.#asOf, this.#moment))
+        this.gone = true;
+      for (const header of headers) {
+        if (!this.#take(header)) return false;
+        cursor = header.key;
+      }
+      if (last === undefined) return true;
+    }
+  }
+
+  /** Checks one entry. False if there is no room for it. */
+  #take(header: RevisionHeader): boolean {
+    if (this.#scanRows <= 0 || this.#scanBytes <= 0 || this.rows.length >= this.#query.rowsMax) return this.#stopBefore(header);
+    this.#scanRows--;
+    const { inKey, inValue, restrictions = [] } = this.#query;
+    const hitInKey = inKey && header.key.toLowerCase().includes(this.#needle);
+    const isHidden = (): boolean => isRestricted(restrictions, header.namespace, header.key);
+    if (isPurged(header)) this.gone ||= hitInKey || inValue;
+    // A restricted value is not decrypted, so that the progress does not depend on its length.
+    else if (hitInKey || (inValue && (this.scanned === undefined || !isHidden()))) {
+      const value = this.#tools.valueOf(header);
+      this.#scanBytes -= header.bytes ?? 0;
+      if (hitInKey || (value.toLowerCase().includes(this.#needle) && !isHidden())) {
+        const bytes = answerBytes(header, true);
+        if (this.rows.length > 0 && this.#answerBytes + bytes > this.#query.bytesMax) return this.#stopBefore(header);
+        this.#answerBytes += bytes;
+        this.rows.push(entryRow(header, value));
+        this.scanned?.upToRow.push(this.scanned.all + 1);
+      }
+    }
+    if (this.scanned !== undefined) this.scanned.all += 1;
+    this.#seen = { namespace: header.namespace, key: header.key };
+    return true;
+  }
+
+  #stopBefore(header: RevisionHeader): false {
+    if (this.#seen?.namespace !== header.namespace) this.#seen = { namespace: header.namespace, key: '' };
+    return false;
+  }
+}
+
+export function searchEntries(tools: SearchTools, query: Query<'search'>, moment: ReadPoint): AnswerOf<'search'> {
+  const search = new Search(tools, query, moment);
+  const { after } = query;
+  const ranges = namespaceRanges(query.namespacePrefix ?? '', enclosingScope(query.scope));
+  const { scanned } = search;
+  const mustDecrypt = scanned !== undefined;
+  // The index covers restricted values too, so the page boundaries of an indexed search would depend on them.
+  const places =
+    mustDecrypt || (query.restrictions ?? []).length > 0 ? null : tools.places.find(query, effectiveAsOf(query.asOf, moment), ranges);
+  if (places !== null) {
+    const more = !search.among(places);
+    return { rows: search.rows, more, next: more ? search.seen : null, asOfGone: search.gone };
+  }
+  const patience = mustDecrypt ? 0 : tools.places.patience;
+  for (const range of ranges) {
+    if (after !== null && range.to !== null && range.to <= after.namespace) continue;
+    let isThrough = search.range(range);
+    // Without the index, a frequent or short text is usually found within a few more portions.
+    for (let again = 0; !isThrough && search.rows.length === 0 && again < patience; again += 1) {
+      search.renew();
+      isThrough = search.range(range);
+    }
+    if (!isThrough) return { rows: search.rows, more: true, next: search.seen, asOfGone: search.gone, scanned };
+  }
+  return { rows: search.rows, more: false, next: null, asOfGone: search.gone, scanned };
+}

@@ -1,0 +1,64 @@
+/**
+ * Finds keys that were written in a namespace after its deletion, while its old entries are still being ended. A list then reads only
+ * these, instead of hundreds of thousands of ended entries.
+ */
+import { and, asc, gt, isNotNull, sql } from 'drizzle-orm';
+import type { Connection } from '../../database.ts';
+import { DirectSelect } from '../../direct-statements.ts';
+import type { DeletionRow } from '../deletions.ts';
+import { AUDIT_ORDINALS, audit } from '../../schema.ts';
+
+/** Most keys for which this is used. With more, most entries are live again, and reading all of them soon fills a page. */
+const KEYS_MAX = 20_000;
+/** Most keys in one statement. */
+const PART_KEYS = 500;
+
+interface Written {
+  /** Id in `audit` up to which events were read. */
+  after: number;
+  readonly keys: Set<string>;
+  /** The keys in the order of SQLite; null if they have to be sorted again. */
+  sorted: readonly Buffer[] | null;
+}
+
+/** @returns the keys in order; null if there are too many */
+export type WrittenSince = (deletion: DeletionRow) => readonly Buffer[] | null;
+
+export function prepareWrittenSince({ sqlite, db }: Connection): WrittenSince {
+  const known = new Map<number, Written>();
+  const query = db
+    .select({ id: audit.id, key: audit.key })
+    .from(audit)
+    .where(and(gt(audit.id, sql.placeholder('after')), sql`${audit.namespace} = ${sql.placeholder('namespace')}`, isNotNull(audit.key)))
+    .orderBy(asc(audit.id));
+  const events = new DirectSelect(sqlite, query, ['id', 'key']);
+  return ({ id, namespace, positionIndex }) => {
+    const written = known.get(id) ?? { after: (positionIndex + 1) * AUDIT_ORDINALS - 1, keys: new Set<string>(), sorted: null };
+    if (!known.has(id)) {
+      // Only the newest deletions are unfinished.
+      for (const older of known.keys()) if (older < id && known.size >= 8) known.delete(older);
+      known.set(id, written);
+    }
+    if (written.keys.size > KEYS_MAX) return null;
+    for (const event of events.all({ after: written.after, namespace })) {
+      written.after = event.id;
+      if (event.key === null || written.keys.has(event.key)) continue;
+      written.keys.add(event.key);
+      written.sorted = null;
+    }
+    if (written.keys.size > KEYS_MAX) return null;
+    written.sorted ??= Array.from(written.keys, (key) => Buffer.from(key)).toSorted((a, b) => Buffer.compare(a, b));
+    return written.sorted;
+  };
+}
+
+/** Queries these keys in parts until there are `rows` answers. `ask` gets the keys as JSON. */
+export function pageAmong<R>(keys: readonly Buffer[], from: string, rows: number, ask: (keys: string) => readonly R[]): readonly R[] {
+  const found: R[] = [];
+  const start = Buffer.from(from);
+  const rest = keys.filter((key) => Buffer.compare(key, start) >= 0);
+  for (let at = 0; at < rest.length && found.length < rows; at += PART_KEYS) {
+    found.push(...ask(JSON.stringify(rest.slice(at, at + PART_KEYS).map(String))));
+  }
+  return found.slice(0, rows);
+}

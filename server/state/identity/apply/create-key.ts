@@ -1,0 +1,28 @@
+/** Creates an API key. The secret itself never reaches the log: the command contains its hash. */
+import { must } from '../../../../lib/kernel/assert.ts';
+import { IDENTITY_LEVEL } from '../../../../lib/contract/command-levels.ts';
+import type { CommandBody, CommandResult } from '../../types.ts';
+import type { ApplyContext } from '../../apply/context.ts';
+import { apiKeyOf, auditedKey } from './keys.ts';
+
+export function applyCreateKey(context: ApplyContext, body: Extract<CommandBody, { type: 'create-key' }>): CommandResult {
+  const { statements, timeMs } = context;
+  const { id: keyId, name, role, scope, expiresAtMs, secretHash, person = null } = body;
+  if (statements.keyClash.get({ keyId, secretHash }) !== undefined) return { kind: 'refused', code: 'key-exists' };
+  const createdBy = context.actor.name;
+  statements.insertKey.run({
+    keyId,
+    name,
+    role,
+    scope: scope === null ? null : JSON.stringify(scope),
+    timeMs,
+    createdBy,
+    expiresAtMs,
+    secretHash,
+    person,
+    reveal: body.reveal === true ? 1 : null,
+  });
+  if (context.progress.level >= IDENTITY_LEVEL) statements.setKeyCreator.run({ keyId, creatorId: context.actor.keyId });
+  context.audit({ action: 'key.created', message: `${auditedKey(context, body, person)}${body.reveal === true ? ', may reveal' : ''}` });
+  return { kind: 'key', key: apiKeyOf(must(statements.key.get({ keyId }), 'the key was just written')) };
+}

@@ -1,0 +1,99 @@
+/** Reads documents and people in `default`, and the epoch of the rules in every group. */
+import { and, asc, desc, eq, gt, lt, sql } from 'drizzle-orm';
+import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
+import { must } from '../../../../lib/kernel/assert.ts';
+import { documents, meta, people } from '../../schema.ts';
+import type { AnswerOf, DocumentRow, PeopleQueries, PersonRow, Query } from '../../types.ts';
+
+const p = sql.placeholder;
+
+function documentOf(row: typeof documents.$inferSelect): DocumentRow {
+  const { kind, name, revision, timeMs, actor, actorId, message, content } = row;
+  return {
+    kind,
+    name,
+    revision,
+    position: { term: row.positionTerm, index: row.positionIndex },
+    timeMs,
+    actor,
+    actorId,
+    message,
+    content,
+  };
+}
+
+function personOf(row: typeof people.$inferSelect): PersonRow {
+  const { personId: id, issuer, subject, name, email, signedInMs, signedInIndex, sessionsSince, claims } = row;
+  return { id, issuer, subject, name, email, signedInMs, signedInIndex, sessionsSince, claims };
+}
+
+type Readers = { readonly [N in keyof PeopleQueries]: (query: Query<N>) => AnswerOf<N> };
+
+export function preparePeople(db: BetterSQLite3Database): Readers {
+  const guard = db.select({ guard: meta.guard }).from(meta).prepare();
+  const ofName = and(eq(documents.kind, p('kind')), eq(documents.name, p('name')));
+  const nextName = db
+    .select({ name: documents.name })
+    .from(documents)
+    .where(and(eq(documents.kind, p('kind')), gt(documents.name, p('after'))))
+    .orderBy(asc(documents.name))
+    .limit(1)
+    .prepare();
+  const newest = db.select().from(documents).where(ofName).orderBy(desc(documents.revision)).limit(1).prepare();
+  const history = db
+    .select()
+    .from(documents)
+    .where(and(ofName, lt(documents.revision, p('before'))))
+    .orderBy(desc(documents.revision))
+    .limit(p('rows'))
+    .prepare();
+  const person = db
+    .select()
+    .from(people)
+    .where(eq(people.personId, p('id')))
+    .prepare();
+  const namesakes = db
+    .select({ id: people.personId, name: people.name, email: people.email })
+    .from(people)
+    .where(
+      sql`${people.name} IN (SELECT value FROM json_each(${p('names')})) OR ${people.personId} IN (SELECT value FROM json_each(${p('ids')}))`,
+    )
+    .prepare();
+  const page = db
+    .select()
+    .from(people)
+    .where(gt(people.personId, p('after')))
+    .orderBy(asc(people.personId))
+    .limit(p('rows'))
+    .prepare();
+  const epoch = (): number => must(guard.get(), 'a state has its meta row').guard;
+
+  return {
+    guard: epoch,
+    documents: ({ kind }) => {
+      const rows: DocumentRow[] = [];
+      const take = (name: string): void => {
+        const row = newest.get({ kind, name });
+        if (row !== undefined && row.content !== null) rows.push(documentOf(row));
+      };
+      // The policy of the whole cluster has an empty name, which comes before all others.
+      take('');
+      for (let next = nextName.get({ kind, after: '' }); next !== undefined; next = nextName.get({ kind, after: next.name }))
+        take(next.name);
+      return { epoch: epoch(), rows };
+    },
+    documentHistory: ({ kind, name, beforeRevision, rowsMax }) => {
+      const rows = history.all({ kind, name, before: beforeRevision ?? Number.MAX_SAFE_INTEGER, rows: rowsMax + 1 });
+      return { epoch: epoch(), rows: rows.slice(0, rowsMax).map(documentOf), more: rows.length > rowsMax };
+    },
+    person: ({ id }) => {
+      const row = person.get({ id });
+      return row === undefined ? null : personOf(row);
+    },
+    namesakes: ({ names, ids }) => namesakes.all({ names: JSON.stringify(names), ids: JSON.stringify(ids) }),
+    people: ({ after, rowsMax }) => {
+      const rows = page.all({ after: after ?? '', rows: rowsMax + 1 });
+      return { rows: rows.slice(0, rowsMax).map(personOf), more: rows.length > rowsMax };
+    },
+  };
+}

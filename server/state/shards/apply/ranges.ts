@@ -1,0 +1,147 @@
+/**
+ * Applies the steps of a move in one of its two groups. The first decision on a move stays: a late or repeated step changes nothing, and
+ * its answer contains the decision.
+ */
+import type { AuditAction } from '../../../../lib/contract/model.ts';
+import type { MoveRecord } from '../../../shards/import.ts';
+import { covers, mayOverlap } from '../../../shards/range.ts';
+import type { ShardRange } from '../../../shards/types.ts';
+import { type MoveRow, rangeOf, recordOf } from '../move-rows.ts';
+import { partitionOf } from '../partition.ts';
+import type { CommandResult, RangeCommandBody } from '../../types.ts';
+import type { ApplyContext } from '../../apply/context.ts';
+import { raiseGuard } from '../../identity/apply/documents.ts';
+import { importBytes, importRow } from './import-rows.ts';
+import { type Budget, sweep } from './sweep.ts';
+
+type Body<T extends RangeCommandBody['type']> = Extract<RangeCommandBody, { type: T }>;
+
+function find({ statements }: ApplyContext, move: string): MoveRow | undefined {
+  return statements.moveRow.get({ move });
+}
+
+function answer(context: ApplyContext, move: string, more = false): CommandResult {
+  const row = find(context, move);
+  const { guard, readGuard } = context.progress;
+  const told = guard === 0 ? {} : { guard, ...(readGuard > 0 ? { restricts: true } : {}) };
+  return { kind: 'range', record: row === undefined ? null : { ...recordOf(row), ...told }, more };
+}
+
+/** Records a decision on a move. From then on the group keeps the namespaces that follow from it. */
+function decide(
+  context: ApplyContext,
+  { move, range }: { readonly move: string; readonly range: ShardRange | null },
+  state: MoveRecord['state'],
+  action: AuditAction | null,
+  fromFinalIndex: number | null = null,
+): void {
+  const { statements, position, timeMs } = context;
+  const decision = { move, state, index: position.index, timeMs };
+  if (range === null) statements.decideMove.run({ ...decision, fromFinalIndex });
+  else statements.insertMove.run({ ...decision, range: JSON.stringify(range) });
+  context.ownershipChanged();
+  if (action !== null) context.audit({ action, message: move });
+}
+
+function fence(context: ApplyContext, { move, range }: Body<'fence-range'>): CommandResult {
+  // The range would stay fenced until an unfinished deletion has ended all its entries, so the driver has to try again later.
+  const isBusy = context.deletions.rows.some(({ namespace }) => covers(range, namespace, () => partitionOf(namespace)));
+  if (find(context, move) === undefined && !isBusy) decide(context, { move, range }, 'fenced', 'range.fenced');
+  return answer(context, move);
+}
+
+function lift(context: ApplyContext, { move, range, unfenced }: Body<'lift-fence'>): CommandResult {
+  const row = find(context, move);
+  if (row === undefined) decide(context, { move, range }, 'lifted', null);
+  else if (row.state === 'fenced' && !unfenced) decide(context, { move, range: null }, 'lifted', 'range.unfenced');
+  return answer(context, move);
+}
+
+/** Whether an earlier move may have left rows of the range here, which would mix with the imported ones. */
+function isInTheWay(row: MoveRow, range: ShardRange): boolean {
+  return (row.state === 'fenced' || row.state === 'voided') && mayOverlap(rangeOf(row), range);
+}
+
+function importRows(context: ApplyContext, body: Body<'import-rows'>): CommandResult {
+  const { statements } = context;
+  const { move, range, before, after, rows } = body;
+  const row = find(context, move);
+  if (row !== undefined && row.state !== 'importing') return answer(context, move);
+  if ((row?.cursor ?? null) !== (before === null ? null : JSON.stringify(before))) return answer(context, move);
+  if (row === undefined && statements.moveRows.all().some((other) => isInTheWay(other, range))) return answer(context, move);
+  // Rows of a namespace that this group keeps are never overwritten. A move that would do so was planned wrongly.
+  if (rows.some(({ kind, namespace }) => kind !== 'record' && namespace !== null && context.keeps(namespace))) return answer(context, move);
+  if (row === undefined) decide(context, { move, range }, 'importing', null);
+  for (const one of rows) importRow(context, one);
+  statements.importMove.run({ move, cursor: JSON.stringify(after), rows: rows.length, bytes: importBytes(rows) });
+  return answer(context, move);
+}
+
+function own(context: ApplyContext, { move, cursor, fromFinalIndex, guard, restricts }: Body<'own-range'>): CommandResult {
+  const row = find(context, move);
+  if (row?.state === 'importing' && row.cursor === JSON.stringify(cursor)) {
+    decide(context, { move, range: null }, 'owned', 'range.taken', fromFinalIndex);
+    raiseGuard(context, guard, restricts);
+  }
+  return answer(context, move);
+}
+
+function voidRange(context: ApplyContext, { move, range }: Body<'void-range'>): CommandResult {
+  const row = find(context, move);
+  if (row === undefined) decide(context, { move, range }, 'voided', 'range.refused');
+  else if (row.state === 'importing') decide(context, { move, range: null }, 'voided', 'range.refused');
+  return answer(context, move);
+}
+
+function end(context: ApplyContext, move: string, state: MoveRecord['state']): void {
+  context.statements.endMove.run({ move, state });
+  context.ownershipChanged();
+}
+
+function release(context: ApplyContext, { move, rowsMax }: Body<'release-range'>): CommandResult {
+  const row = find(context, move);
+  const budget: Budget = { rows: rowsMax };
+  if (row?.state === 'fenced') {
+    // Only namespaces that this move gave away are dropped. Others may have come back since, or be about to move elsewhere.
+    const done = sweep(context, row, 'entries', budget, (namespace) => context.ownership.of(namespace).since === row.decidedIndex);
+    if (!done) return answer(context, move, true);
+    end(context, move, 'released');
+  } else if (row?.state === 'voided') {
+    if (!sweep(context, row, 'history', budget, (namespace) => !context.keeps(namespace))) return answer(context, move, true);
+    end(context, move, 'dropped');
+  }
+  return answer(context, move);
+}
+
+/** Removes the history that stayed here when a range was given away. All of it goes together, once it is older than any revision may be. */
+export function forgetGiven(context: ApplyContext, beforeMs: number, budget: Budget): void {
+  const rows = context.statements.moveRows.all();
+  const arriving = rows.filter(({ state }) => state === 'importing').flatMap(rangeOf);
+  for (const row of rows) {
+    if (budget.rows <= 0) return;
+    if (row.state !== 'released' || row.decidedMs >= beforeMs) continue;
+    // Namespaces that another move is bringing back are left alone.
+    const isDue = (namespace: string): boolean =>
+      context.ownership.of(namespace).since === row.decidedIndex && !covers(arriving, namespace, () => partitionOf(namespace));
+    if (sweep(context, row, 'history', budget, isDue)) end(context, row.move, 'forgotten');
+  }
+}
+
+export function applyRange(context: ApplyContext, body: RangeCommandBody): CommandResult {
+  // Earlier writes of this transaction are counted before rows are replaced by imported ones.
+  context.flushCounts();
+  switch (body.type) {
+    case 'fence-range':
+      return fence(context, body);
+    case 'lift-fence':
+      return lift(context, body);
+    case 'import-rows':
+      return importRows(context, body);
+    case 'own-range':
+      return own(context, body);
+    case 'void-range':
+      return voidRange(context, body);
+    case 'release-range':
+      return release(context, body);
+  }
+}

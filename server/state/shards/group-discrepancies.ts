@@ -1,0 +1,166 @@
+/**
+ * Compares the states of a cluster's groups where they are of different moments: in a backup, or on the disk of a survivor. Policies and
+ * purges are recorded in `default`, and the values that they concern may be in any group.
+ */
+import { and, eq, gte, isNotNull, sql } from 'drizzle-orm';
+import type { PolicyContent } from '../../../lib/contract/policy.ts';
+import { type Restriction, isRestricted } from '../../../lib/contract/restricted.ts';
+import { must } from '../../../lib/kernel/assert.ts';
+import { type Connection, connectCopier } from '../database.ts';
+import { readCluster } from '../genesis.ts';
+import { preparePurgeStore } from '../purge/schema.ts';
+import { AUDIT_ORDINALS, audit, documents, meta, moves, registry, revisions } from '../schema.ts';
+
+/** The newest changes of `default` that a state knows of. No state may know more than that of `default` itself. */
+export interface KnownEpochs {
+  readonly rules: number;
+  readonly registry: number;
+}
+
+/** A group that was told of rules which `default` has not applied. */
+export interface MissingRules {
+  readonly group: string;
+  /** Namespaces that were written after the last command of `default`. */
+  readonly namespaces: readonly string[];
+}
+
+/** A revision that `default` records as purged, and whose value another group still has. */
+export interface MissedPurge {
+  readonly namespace: string;
+  readonly key: string;
+  readonly revision: number;
+}
+
+export interface Discrepancies {
+  /** Restrictions that `default` has lifted, and that cover values in a group from before that. */
+  readonly lifted: readonly Restriction[];
+  readonly missingRules: readonly MissingRules[];
+  readonly missedPurges: readonly MissedPurge[];
+}
+
+interface LiftedPattern extends Restriction {
+  /** Log index in `default` from which the pattern is gone. */
+  readonly index: number;
+}
+
+function metaOf({ db }: Connection): typeof meta.$inferSelect {
+  return must(db.select().from(meta).get(), 'a state has its meta row');
+}
+
+export function readKnownEpochs(connection: Connection): KnownEpochs {
+  const { db } = connection;
+  // The id of a move begins with "m" and the epoch that announced it.
+  const announced = db.select({ move: moves.move }).from(moves).all();
+  const own = db.select({ epoch: registry.epoch }).from(registry).get()?.epoch;
+  const newest = announced.reduce((most, { move }) => Math.max(most, Number.parseInt(move.slice(1), 10)), 0);
+  return { rules: metaOf(connection).guard, registry: own ?? newest };
+}
+
+/** Returns the patterns in force, and each removal of one after a log index. */
+function restrictionHistory({ db }: Connection, after: number): { readonly inForce: Restriction[]; readonly lifts: LiftedPattern[] } {
+  const current = new Map<string, readonly string[]>();
+  const lifts = new Map<string, LiftedPattern>();
+  const rows = db
+    .select({ path: documents.name, index: documents.positionIndex, list: sql<string | null>`${documents.content} -> '$.restricted'` })
+    .from(documents)
+    .where(eq(documents.kind, 'policy'))
+    .orderBy(documents.id)
+    .all();
+  for (const { path, index, list } of rows) {
+    const patterns = (JSON.parse(list ?? 'null') as PolicyContent['restricted'] | null) ?? [];
+    for (const pattern of index > after ? (current.get(path) ?? []) : [])
+      if (!patterns.includes(pattern)) lifts.set(`${path}\0${pattern}`, { path, patterns: [pattern], index });
+    current.set(path, patterns);
+  }
+  const inForce = [...current].flatMap(([path, patterns]) => (patterns.length === 0 ? [] : { path, patterns }));
+  return { inForce, lifts: [...lifts.values()] };
+}
+
+/** Returns the lifted patterns without which a key of the group would be exposed. */
+function neededIn(group: Connection, lifts: readonly LiftedPattern[], inForce: readonly Restriction[]): readonly Restriction[] {
+  // A group is told of an epoch after everything that was acknowledged before it.
+  const { guard } = metaOf(group);
+  const untold = lifts.filter(({ index }) => index > guard);
+  const needed = new Set<Restriction>();
+  if (untold.length === 0) return [];
+  const names = group.sqlite.prepare<[], { readonly namespace: string; readonly key: string }>(
+    'SELECT namespace, key FROM entries UNION ALL SELECT namespace, key FROM request_changes',
+  );
+  for (const { namespace, key } of names.iterate()) {
+    if (!isRestricted(untold, namespace, key) || isRestricted(inForce, namespace, key)) continue;
+    for (const lift of untold) if (isRestricted([lift], namespace, key)) needed.add(lift);
+  }
+  return [...needed];
+}
+
+/** Returns the revisions of the purges that began after a log index and have finished. */
+function finishedPurges({ db }: Connection, after: number): readonly MissedPurge[] {
+  const unfinished = new Set(
+    preparePurgeStore(db)
+      .unfinished.all()
+      .map(({ id }) => id),
+  );
+  return db
+    .select()
+    .from(audit)
+    .where(and(gte(audit.id, (after + 1) * AUDIT_ORDINALS), eq(audit.action, 'config.purged')))
+    .all()
+    .flatMap(({ id, namespace, key, oldRevision: revision }) =>
+      unfinished.has(Math.floor(id / AUDIT_ORDINALS)) || namespace === null || key === null || revision === null
+        ? []
+        : { namespace, key, revision },
+    );
+}
+
+function hasValue({ db }: Connection, { namespace, key, revision }: MissedPurge): boolean {
+  const isIt = and(eq(revisions.namespace, namespace), eq(revisions.key, key), eq(revisions.revision, revision));
+  return (
+    db
+      .select({ id: revisions.id })
+      .from(revisions)
+      .where(and(isIt, isNotNull(revisions.hash)))
+      .get() !== undefined
+  );
+}
+
+function writtenSince({ db }: Connection, timeMs: number): readonly string[] {
+  return db
+    .selectDistinct({ namespace: revisions.namespace })
+    .from(revisions)
+    .where(and(gte(revisions.timeMs, timeMs), isNotNull(revisions.hash)))
+    .orderBy(revisions.namespace)
+    .all()
+    .map(({ namespace }) => namespace);
+}
+
+function reading<T>(path: string, work: (connection: Connection) => T): T {
+  const connection = connectCopier(path);
+  try {
+    return work(connection);
+  } finally {
+    connection.sqlite.close();
+  }
+}
+
+/** Compares the state of `default` with those of the other groups. All are files in the newest format, and not forked yet. */
+export function findDiscrepancies(ofDefault: string | undefined, others: readonly string[]): Discrepancies {
+  const [needed, missingRules, missedPurges] = [new Set<Restriction>(), [] as MissingRules[], [] as MissedPurge[]];
+  if (ofDefault !== undefined && others.length > 0)
+    reading(ofDefault, (rules) => {
+      // An earlier fork has dealt with everything before it.
+      const forkIndex = readCluster(rules).identity.lineages.at(-2)?.forkIndex ?? 0;
+      const { inForce, lifts } = restrictionHistory(rules, forkIndex);
+      const purged = finishedPurges(rules, forkIndex);
+      const { appliedIndex, stampMs } = metaOf(rules);
+      for (const path of others)
+        reading(path, (group) => {
+          for (const lift of neededIn(group, lifts, inForce)) needed.add(lift);
+          for (const revision of purged) if (hasValue(group, revision)) missedPurges.push(revision);
+          if (metaOf(group).guard <= appliedIndex) return;
+          missingRules.push({ group: readCluster(group).identity.group, namespaces: writtenSince(group, stampMs ?? 0) });
+        });
+    });
+  const byPath = new Map<string, readonly string[]>();
+  for (const { path, patterns } of needed) byPath.set(path, [...(byPath.get(path) ?? []), ...patterns]);
+  return { lifted: [...byPath].map(([path, patterns]) => ({ path, patterns })), missingRules, missedPurges };
+}

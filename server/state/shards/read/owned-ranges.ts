@@ -1,0 +1,76 @@
+/** Which namespaces the group keeps in the state that is read. */
+import { asc } from 'drizzle-orm';
+import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
+import type { Ownership } from '../../../shards/ownership.ts';
+import { ownershipOf, recordOf } from '../move-rows.ts';
+import { moves } from '../../schema.ts';
+import type { AnswerOf, Query, QueryName } from '../../types.ts';
+
+/** Caches the set of namespaces that the group keeps. It is valid while the index of its last change stays the same. */
+export class OwnedRanges {
+  readonly #group: string;
+  readonly #rows: () => readonly (typeof moves.$inferSelect)[];
+  #index: number;
+  #ownership: Ownership;
+
+  constructor(db: BetterSQLite3Database, group: string) {
+    const select = db.select().from(moves).orderBy(asc(moves.id)).prepare();
+    this.#group = group;
+    this.#rows = () => select.all();
+    // The cache starts without any decision, which is right for index 0.
+    this.#index = 0;
+    this.#ownership = ownershipOf(group, []);
+  }
+
+  /** The set at this index. To be called within the transaction that has read the index. */
+  at(ownershipIndex: number): Ownership {
+    if (ownershipIndex !== this.#index) {
+      this.#ownership = ownershipOf(this.#group, this.#rows());
+      this.#index = ownershipIndex;
+    }
+    return this.#ownership;
+  }
+
+  /** The cached set for this index; null if it has to be read in a transaction. */
+  known(ownershipIndex: number): Ownership | null {
+    return ownershipIndex === this.#index ? this.#ownership : null;
+  }
+
+  /** The group's records of moves, oldest first. */
+  records(): AnswerOf<'moves'> {
+    return this.#rows().map(recordOf);
+  }
+}
+
+/** Queries about exactly one namespace. */
+type NamespaceQuery = { [N in QueryName]: Query<N> extends { readonly namespace: string } ? N : never }[QueryName];
+
+/** Empty answers for queries on a namespace that the group does not keep. No conclusion may be drawn from them. */
+const NOTHING: { readonly [N in QueryName]?: AnswerOf<N> } & Readonly<Record<NamespaceQuery, unknown>> = {
+  entry: null,
+  entryType: null,
+  revision: null,
+  history: { rows: [], more: false, oldestKept: null },
+  namespace: null,
+  entries: { rows: [], more: false, asOfGone: false, namespaceExists: false },
+  deleted: { rows: [], next: null, asOfGone: false, namespaceExists: false },
+  prints: { rows: [], more: false, asOfGone: false, namespaceExists: false },
+  lastDeletions: [],
+  indexAt: 0,
+  changeRequest: null,
+  changeRequests: { rows: [], more: false },
+  entryHeads: [],
+  rollout: null,
+  purgeFacts: null,
+};
+
+/**
+ * Answer to a query on one namespace that the group does not keep.
+ *
+ * @returns undefined for every other query
+ */
+export function movedAnswer<N extends QueryName>(query: Query<N>, ownership: Ownership): AnswerOf<N> | undefined {
+  const nothing = NOTHING[query.type] as AnswerOf<N> | undefined;
+  if (nothing === undefined || !('namespace' in query) || typeof query.namespace !== 'string') return undefined;
+  return ownership.keeps(query.namespace) ? undefined : nothing;
+}
