@@ -133,7 +133,7 @@ const FORMAT_3: readonly string[] = [
   ) STRICT`,
 ];
 
-/** Creates format 2. `schema.ts` says what the columns mean. STRICT makes sure that a column never contains a value of another type. */
+/** Creates format 2. The schemas say what the columns mean. STRICT makes sure that a column never contains a value of another type. */
 const FORMAT_2: readonly string[] = [
   `CREATE TABLE meta (
     id INTEGER PRIMARY KEY CHECK (id = 1),

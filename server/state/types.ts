@@ -4,14 +4,13 @@
  */
 import type { WallMs } from '../clock/clock.ts';
 import type { ExpiringKeys } from './identity/read/expiring-keys.ts';
-import type { ApiKey, AuditEvent, EntryType, LogPosition, Role } from '../../lib/contract/model.ts';
+import type { ApiKey, AuditEvent, LogPosition } from '../../lib/contract/model.ts';
 import type { PublishBody, RequestQueries, RequestResult, StepBody } from './change-requests/types.ts';
 import type { IndexProgress } from './search-index/search-index.ts';
 import type { MemberInfo } from './member-info.ts';
 import type { PathQueries } from './entries/path-types.ts';
 import type { CompareQueries } from './entries/compare-types.ts';
 import type { PeopleCommandBody, PeopleQueries, PeopleResult } from './identity/types.ts';
-import type { ApiKeyRow, EntryRow, NamespaceRow, RevisionRow } from './entries/row-types.ts';
 import type { ArchiveCommandBody, RangeCommandBody, RegistryCommandBody, ShardQueries, ShardResult } from './shards/types.ts';
 import type { WatchCommand } from './watch-types.ts';
 import type { Registry } from '../shards/registry.ts';
@@ -19,11 +18,12 @@ import type { ConfState, Entry as LogEntry } from '../raft/types.ts';
 import type { WebhookCommandBody, WebhookQueries } from './webhooks/types.ts';
 import type { UserCommandBody, UserQueries } from './identity/users/types.ts';
 import type { RolloutQueries } from './rollouts/types.ts';
-import type { Restriction } from '../../lib/contract/restricted.ts';
-import type { AuditReadsBody } from './restricted/commands.ts';
+import type { AuditReadsBody } from './restricted/types.ts';
 import type { EncryptionCommandBody, EncryptionQueries, EncryptionState } from './encryption/types.ts';
 import type { HoldCommandBody, HoldQueries, HoldResult } from './holds/types.ts';
 import type { PurgeCommandBody, PurgeQueries } from './purge/types.ts';
+import type { EntryCommandBody, EntryQueries, EntryResult } from './entries/types.ts';
+import type { KeyCommandBody, KeyQueries, Scope } from './identity/key-types.ts';
 
 export type * from './change-requests/types.ts';
 export type * from './encryption/types.ts';
@@ -33,8 +33,9 @@ export type * from './entries/path-types.ts';
 export type * from './entries/compare-types.ts';
 export type * from './identity/types.ts';
 export type * from './rollouts/types.ts';
-export type { AuditedRead } from './restricted/commands.ts';
-export type * from './entries/row-types.ts';
+export type { AuditedRead } from './restricted/types.ts';
+export type * from './entries/types.ts';
+export type * from './identity/key-types.ts';
 export type * from './shards/types.ts';
 
 // ---------------------------------------------------------------- commands
@@ -45,101 +46,9 @@ export interface Actor {
   readonly name: string;
 }
 
-/**
- * Precondition on the last change of a key: `If-Match`, or `If-None-Match: *`. It is checked when the command is applied, so it is exact
- * whatever else happens.
- */
-export interface Precondition {
-  /**
-   * Version that the entry must have. `group` names the log that the position is in, if that is not the group which the command goes to.
-   */
-  readonly ifMatch?: (LogPosition & { readonly group?: string | undefined }) | undefined;
-  readonly ifAbsent?: boolean | undefined;
-}
-
-export interface PutOperation extends Precondition {
-  readonly op: 'put';
-  readonly key: string;
-  readonly value: string;
-  /** The encrypted value in base64, in place of `value`. From level 5 on. */
-  readonly envelope?: string | undefined;
-  /** New type of the entry; null keeps its type, and means `text` for a new entry. */
-  readonly type: EntryType | null;
-  /**
-   * Types for which the proposer found the value valid. If the entry's type is not among them, the command is refused as `type-changed`.
-   * `apply` never parses a value.
-   */
-  readonly validFor: readonly EntryType[];
-  /** New description of the key. If value and type stay the same, such a put is a `describe`. From level 4 on. */
-  readonly description?: string | undefined;
-}
-
-export interface DeleteOperation extends Precondition {
-  readonly op: 'delete';
-  readonly key: string;
-}
-
-/** Changes nothing, but makes the whole write depend on a precondition for another key. From level 3 on. */
-export interface CheckOperation extends Precondition {
-  readonly op: 'check';
-  readonly key: string;
-}
-
-/** Sets the description of a live entry, without a new revision. From level 4 on. */
-export interface DescribeOperation extends Precondition {
-  readonly op: 'describe';
-  readonly key: string;
-  readonly description: string;
-}
-
-export type Operation = PutOperation | DeleteOperation | CheckOperation | DescribeOperation;
-
 export type CommandBody =
-  /** Writes entries of one namespace: all or none, at one position. A single PUT or DELETE is a batch of one. */
-  | {
-      readonly type: 'write';
-      readonly namespace: string;
-      readonly operations: readonly Operation[];
-      readonly message: string;
-      readonly createNamespace: boolean;
-      /** Keys whose puts make a revision even if the value is unchanged. From level 4 on. */
-      readonly blind?: readonly string[] | undefined;
-      readonly unchanged?: PublishBody['unchanged'];
-    }
-  /** Writes the value of an old revision as a new one. This also brings a deleted key back. */
-  | ({
-      readonly type: 'restore';
-      readonly namespace: string;
-      readonly key: string;
-      readonly revision: number;
-      readonly message: string;
-    } & Precondition)
-  | { readonly type: 'put-namespace'; readonly namespace: string; readonly description: string | null; readonly owner: string | null }
-  /** `ifEmpty`: the namespace is under review, so the command must not delete entries. */
-  | { readonly type: 'delete-namespace'; readonly namespace: string; readonly ifEmpty?: boolean | undefined }
-  | {
-      readonly type: 'create-key';
-      readonly id: string;
-      readonly name: string;
-      readonly role: Role;
-      readonly scope: readonly string[] | null;
-      readonly expiresAtMs: number | null;
-      /** SHA-256 of the secret in hexadecimal. */ readonly secretHash: string;
-      /** Id of the person that the key acts as; absent if it stands for itself. */ readonly person?: string | undefined;
-      readonly reveal?: boolean | undefined;
-    }
-  | { readonly type: 'revoke-key'; readonly id: string }
-  /** Records rough times of last use, which a node has collected. Writes no audit event. */
-  | { readonly type: 'touch-keys'; readonly uses: readonly { readonly id: string; readonly atMs: number }[] }
-  /** First command of a cluster: creates the first administrator's key, unless any key exists. */
-  | {
-      readonly type: 'seed';
-      readonly keyId: string;
-      readonly name: string;
-      readonly secretHash: string;
-      /** Key that encrypts from the first write on. The cluster rises to level 5 with it. */
-      readonly encryptionKeyId?: string | undefined;
-    }
+  | EntryCommandBody
+  | KeyCommandBody
   /** Removes at most `rowsMax` expired rows. Times are milliseconds of the commands' stamps. */
   | {
       readonly type: 'expire';
@@ -196,41 +105,11 @@ export interface Stamp {
 
 // ---------------------------------------------------------------- results
 
-/** State of an entry after a change or, in a conflict, before it, without the value. */
-export interface EntryState {
-  readonly key: string;
-  /** Group in whose log `position` is, if the entry came from there and has not changed since. */
-  readonly group?: string | undefined;
-  readonly type: EntryType;
-  readonly revision: number;
-  readonly position: LogPosition;
-  readonly createdAtMs: number;
-  readonly updatedAtMs: number;
-  readonly updatedBy: string;
-  readonly message: string;
-}
-
-export type Change =
-  | { readonly op: 'put' | 'describe'; readonly created: boolean; readonly previousRevision: number | null; readonly entry: EntryState }
-  | { readonly op: 'delete'; readonly key: string; readonly revision: number; readonly previousRevision: number };
-
 export type CommandResult =
-  | { readonly kind: 'written'; readonly namespaceCreated: boolean; readonly changes: readonly Change[] }
-  | {
-      readonly kind: 'namespace';
-      readonly created: boolean;
-      readonly description: string;
-      readonly owner: string;
-      readonly createdAtMs: number;
-      readonly updatedAtMs: number;
-      readonly entries: number;
-    }
-  | { readonly kind: 'namespace-deleted'; readonly entriesDeleted: number }
+  | EntryResult
   | { readonly kind: 'key'; readonly key: ApiKey }
   /** The command was done. `more`, for an expiry: it ended at its `rowsMax`, and the same command would remove more. */
   | { readonly kind: 'done'; readonly more?: boolean | undefined }
-  | { readonly kind: 'refused'; readonly code: 'version-conflict'; readonly operation: number; readonly current: EntryState | null }
-  | { readonly kind: 'refused'; readonly code: 'type-changed'; readonly operation: number; readonly type: EntryType }
   | { readonly kind: 'refused'; readonly code: 'idempotency-key-reused' }
   /**
    * The command was judged by rules that have changed. The caller does not get this answer: the proposer waits until it has applied
@@ -359,15 +238,14 @@ export interface StateMachine {
 
 // ---------------------------------------------------------------- queries
 
-/** Namespaces that a caller may see, as prefixes of whole segments; null for all. */
-export type Scope = readonly string[] | null;
-
 /**
  * Queries as data, with the types of their answers. `rowsMax` limits every list, and `after` is the position of the last row on the
  * previous page. A list reads one state: later pages pass `asOf`, and rows that have changed since are answered from revisions.
  */
 export interface Queries
   extends
+    EntryQueries,
+    KeyQueries,
     EncryptionQueries,
     PurgeQueries,
     UserQueries,
@@ -379,76 +257,10 @@ export interface Queries
     ShardQueries,
     PeopleQueries,
     PathQueries {
-  entry: { readonly q: { readonly namespace: string; readonly key: string }; readonly a: EntryRow | null };
   /** Subjects of the audit events in `(afterIndex, toIndex]`. Null if they exceed `rowsMax`, or may not name every change. */
   touched: {
     readonly q: { readonly afterIndex: number; readonly toIndex: number; readonly rowsMax: number };
     readonly a: { readonly position: LogPosition; readonly rows: readonly Pick<AuditEvent, 'action' | 'namespace' | 'key'>[] } | null;
-  };
-  /** Type of a live entry, without its value. */
-  entryType: { readonly q: { readonly namespace: string; readonly key: string }; readonly a: EntryType | null };
-  revision: { readonly q: { readonly namespace: string; readonly key: string; readonly revision: number }; readonly a: RevisionRow | null };
-  history: {
-    readonly q: { readonly namespace: string; readonly key: string; readonly beforeRevision: number | null; readonly rowsMax: number };
-    readonly a: { readonly rows: readonly RevisionRow[]; readonly more: boolean; readonly oldestKept: number | null };
-  };
-  namespace: { readonly q: { readonly namespace: string }; readonly a: NamespaceRow | null };
-  namespaces: {
-    readonly q: { readonly prefix: string; readonly scope: Scope; readonly after: string | null; readonly rowsMax: number };
-    readonly a: { readonly rows: readonly NamespaceRow[]; readonly more: boolean };
-  };
-  entries: {
-    readonly q: {
-      readonly namespace: string;
-      readonly prefix: string;
-      readonly values: boolean;
-      readonly after: string | null;
-      readonly asOf: number | null;
-      readonly rowsMax: number;
-      readonly bytesMax: number;
-    };
-    readonly a: {
-      readonly rows: readonly EntryRow[];
-      readonly more: boolean;
-      readonly asOfGone: boolean;
-      readonly namespaceExists: boolean;
-    };
-  };
-  /** Keys whose newest revision is a deletion, in their order. A page may be empty and still have more: continue with `after` = `next`. */
-  deleted: {
-    readonly q: Pick<Queries['entries']['q'], 'namespace' | 'prefix' | 'after' | 'asOf' | 'rowsMax'>;
-    readonly a: Pick<Queries['entries']['a'], 'asOfGone' | 'namespaceExists'> &
-      Pick<Queries['history']['a'], 'rows'> & { readonly next: string | null };
-  };
-  /**
-   * Entries that contain a text. `prefix` and `namespacePrefix` are prefixes of the text of key and namespace. A page may be empty and
-   * still have more: continue from `next`.
-   */
-  search: {
-    readonly q: {
-      readonly prefix: string;
-      readonly namespacePrefix?: string | undefined;
-      readonly scope: Scope;
-      readonly search: string;
-      readonly inKey: boolean;
-      readonly inValue: boolean;
-      /** Number of groups that are asked together. In encrypted values they share the work of one call. */
-      readonly groups?: number | undefined;
-      /** Values that never match. */
-      readonly restrictions?: readonly Restriction[] | undefined;
-      readonly after: { readonly namespace: string; readonly key: string } | null;
-      readonly asOf: number | null;
-      readonly rowsMax: number;
-      readonly bytesMax: number;
-    };
-    readonly a: {
-      readonly rows: readonly EntryRow[];
-      readonly more: boolean;
-      readonly next: { readonly namespace: string; readonly key: string } | null;
-      readonly asOfGone: boolean;
-      /** Only for encrypted values: the entries that were examined in all, and up to each row. */
-      readonly scanned?: { readonly all: number; readonly upToRow: readonly number[] } | undefined;
-    };
   };
   /**
    * Audit events. Times are `[fromMs, toMs)`, `namespace` covers whole segments, and `search` is a text that events contain. A page may be
@@ -504,12 +316,6 @@ export interface Queries
           readonly more: boolean;
         }
       | { readonly kind: 'compacted'; readonly oldest: LogPosition };
-  };
-  keyBySecretHash: { readonly q: { readonly secretHash: string }; readonly a: ApiKeyRow | null };
-  keyById: { readonly q: { readonly id: string }; readonly a: ApiKeyRow | null };
-  keys: {
-    readonly q: { readonly rowsMax: number; readonly after: string | null };
-    readonly a: { readonly rows: readonly ApiKeyRow[]; readonly more: boolean };
   };
   idempotency: {
     readonly q: { readonly scope: string };

@@ -34,8 +34,8 @@ function dependenciesOf(runtime: Runtime, { graph }: Subject): readonly Dependen
 }
 
 /** Returns the shortest cycle that begins with `first`, or null if it is in none. */
-function shortestCycle(first: Dependency, all: readonly Dependency[]): readonly Dependency[] | null {
-  const paths = new Map<string, readonly Dependency[]>([[first.to, [first]]]);
+function shortestCycle<Edge extends Pick<ImportEdge, 'from' | 'to'>>(first: Edge, all: readonly Edge[]): readonly Edge[] | null {
+  const paths = new Map<string | null, readonly Edge[]>([[first.to, [first]]]);
   // The loop also visits the features that it adds to the map.
   for (const [feature, path] of paths) {
     if (feature === first.from) return path;
@@ -63,6 +63,19 @@ function* cycles(subject: Subject): Iterable<Violation> {
   }
 }
 
+function* stateFileCycles({ graph }: Subject): Iterable<Violation> {
+  const edges = graph.edges.filter(
+    ({ from, to }) => !isTest(from) && [from, to].every((path) => path?.startsWith('server/state/') === true),
+  );
+  for (const edge of edges) {
+    const cycle = shortestCycle(edge, edges);
+    if (cycle === null) continue;
+    yield { path: edge.from, line: edge.line, what: `imports itself through ${cycle.map(({ to }) => to).join(' -> ')}.` };
+    // One wrong import can close hundreds of cycles.
+    return;
+  }
+}
+
 /** No single import leads upwards, so no chain of imports does: neither to a feature from below, nor around a cycle through the top. */
 function* upwardImports({ graph }: Subject): Iterable<Violation> {
   for (const edge of graph.edges) {
@@ -87,6 +100,11 @@ export const FEATURE_RULES: readonly Rule[] = [
     name: 'features-form-no-cycle',
     instead: 'Move what both need into shared code, or pass it in from a file that composes features.',
     check: cycles,
+  },
+  {
+    name: 'state-files-form-no-cycle',
+    instead: "Keep a feature's types, schema and statements apart from the code that applies its commands (server/state/README.md).",
+    check: stateFileCycles,
   },
   {
     name: 'features-are-not-imported-from-below',

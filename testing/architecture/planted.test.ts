@@ -118,6 +118,10 @@ const PLANTED: Record<string, readonly (readonly [where: string, files: Record<s
       importing(form, [`${root}/audit/a.ts`, `${root}/lab/a.ts`], [`${root}/lab/deep/b.ts`, `${root}/audit/b.ts`]),
     ]),
   ),
+  'state-files-form-no-cycle': FORMS.map((form) => [
+    'server/state/a.ts:1',
+    importing(form, ['server/state/a.ts', 'server/state/b.ts', 'server/state/a.ts']),
+  ]),
   'features-are-not-imported-from-below': UPWARDS.flatMap((chain) => FORMS.map((form) => [`${chain[0]}:1`, importing(form, chain)])),
   'features-have-common-names': FEATURE_ROOTS.map((root) => [`${root}/hooks:0`, { [`${root}/hooks/a.ts`]: X }]),
   'deterministic-modules': [

@@ -7,7 +7,6 @@ import { isCode } from './source-tree.ts';
  */
 export const LONG_FILES: Readonly<Record<string, string>> = {
   'lib/client/client.test.ts': 'the client as its callers know it, against one scripted server',
-  'server/state/types.ts': 'the contract of the state machine: commands, results and queries are read together',
   'server/replica/loop/host.ts': 'one turn of the loop: its steps share the replicas, the disk queue and the order in which they run',
   'server/replica/group/group-replica.ts': 'one Raft group: every input and effect of its core, with its state machine and its clock',
 };

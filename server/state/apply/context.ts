@@ -38,6 +38,11 @@ export interface AuditDraft {
   readonly actor?: Actor | undefined;
 }
 
+/** Number of rows that a command may still read or remove. */
+export interface Budget {
+  rows: number;
+}
+
 /** Author of configuration changes that the leader makes by itself. */
 export const SYSTEM_ACTOR: Actor = { keyId: '', name: 'system' };
 

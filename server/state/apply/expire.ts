@@ -11,12 +11,12 @@
 import type { CommandBody, CommandResult } from '../types.ts';
 import { formatClock } from '../../clock/hlc.ts';
 import { AUDIT_ORDINALS } from '../schema.ts';
-import { TABLES } from '../tables/table.ts';
 import { expireArchives } from '../shards/apply/archive.ts';
-import type { ApplyContext } from './context.ts';
+import type { ApplyContext, Budget } from './context.ts';
 import { forgetGiven } from '../shards/apply/ranges.ts';
 import { forgetPeople } from '../identity/apply/people.ts';
-import type { Budget } from '../shards/apply/sweep.ts';
+import { expireRequests } from '../change-requests/retention.ts';
+import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 
 type ExpireBody = Extract<CommandBody, { type: 'expire' }>;
 
@@ -24,7 +24,7 @@ type ExpireBody = Extract<CommandBody, { type: 'expire' }>;
 export const IDEMPOTENCY_AGE_MS_MIN = 24 * 3_600_000;
 export const IDEMPOTENCY_KEEP_MIN = 10_000;
 
-/** Least number of revisions for which an index answers `longHistories` (`entries_long` in schema.ts). */
+/** Least number of revisions for which an index answers `longHistories` (`entries_long` in entries/schema.ts). */
 const LONG_HISTORY_INDEXED = 16;
 
 /** Number of rows that are read from the database at a time. */
@@ -143,9 +143,7 @@ export function applyExpire(context: ApplyContext, body: ExpireBody): CommandRes
     forgetPeople(context, budget);
     dateNamespaces(context, budget);
   }
-  for (const { since, retention } of TABLES) {
-    if (typeof retention === 'function' && since <= context.progress.level && budget.rows > 0) retention(context, body, budget);
-  }
+  if (context.progress.level >= REVIEW_LEVEL && budget.rows > 0) expireRequests(context, body, budget);
   if (revisions + events + requests > 0) {
     context.audit({
       action: 'retention.applied',

@@ -1,6 +1,6 @@
 /** Placeholders of prepared statements, and the rows and conditions that several statements fill with them. */
 import { type SQL, and, eq, sql } from 'drizzle-orm';
-import { entries } from '../schema.ts';
+import { entries } from '../entries/schema.ts';
 
 export const p = sql.placeholder;
 

@@ -1,7 +1,8 @@
 /** Statements for what is kept of histories, of the audit and of recorded answers, and for how long. */
 import { and, asc, desc, eq, gt, lt, lte, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
-import { audit, entries, idempotency, namespaces, revisions } from '../schema.ts';
+import { audit, idempotency } from '../schema.ts';
+import { entries, namespaces, revisions } from '../entries/schema.ts';
 import { onKey, p, value } from './placeholders.ts';
 
 function revisionStatements(db: BetterSQLite3Database) {

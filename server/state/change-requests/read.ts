@@ -6,7 +6,7 @@ import { onKey, p } from '../apply/placeholders.ts';
 import type { HistoryReader } from '../entries/read/history.ts';
 import type { ReadPoint } from '../read/read-point.ts';
 import type { ValueReader } from '../entries/read/revision-rows.ts';
-import { entries } from '../schema.ts';
+import { entries } from '../entries/schema.ts';
 import type { AnswerOf, Query } from '../types.ts';
 import { awaitedPart } from './record.ts';
 import { changeRequests } from './schema.ts';

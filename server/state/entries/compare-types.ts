@@ -1,5 +1,5 @@
-/** Queries that compare namespaces, or read them at an earlier time. They are part of the contract in `types.ts`. */
-import type { EntryState, RevisionRow } from '../types.ts';
+/** Queries that compare namespaces, or read them at an earlier time. They are part of the contract in `../types.ts`. */
+import type { EntryState, RevisionRow } from './types.ts';
 
 /** An entry with a hash of its value, so that equal values have equal prints. */
 export interface PrintRow extends EntryState {

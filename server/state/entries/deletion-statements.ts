@@ -1,7 +1,7 @@
 /** Statements for deleting the entries of namespaces, at once or in portions. */
 import { type SQL, and, asc, eq, gt, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
-import { deletions, entries, revisions } from '../schema.ts';
+import { deletions, entries, revisions } from './schema.ts';
 import { p, value } from '../apply/placeholders.ts';
 
 /** Live entries of a namespace. */

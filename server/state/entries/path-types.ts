@@ -1,6 +1,6 @@
-/** The query by path (namespace, `/`, key), for Consul's protocol. It is part of the contract in `types.ts`. */
-import type { EntryRow } from './row-types.ts';
-import type { Scope } from '../types.ts';
+/** The query by path (namespace, `/`, key), for Consul's protocol. It is part of the contract in `../types.ts`. */
+import type { EntryRow } from './types.ts';
+import type { Scope } from '../identity/key-types.ts';
 
 /** One question: for the first of several entries that exists, or for all entries whose path begins with a text. */
 export type PathAsk =

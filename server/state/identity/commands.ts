@@ -2,14 +2,15 @@
 import { ROLES } from '../../../lib/contract/model.ts';
 import { applyCreateKey } from './apply/create-key.ts';
 import { applyGuard, applyPutDocument } from './apply/documents.ts';
-import { endSessions, signIn, recordSignIns } from './apply/people.ts';
+import { endSessions, recordSignIns, signIn } from './apply/people.ts';
 import { applyRevokeKey } from './apply/revoke-key.ts';
 import { applySeed } from './apply/seed.ts';
 import { applyTouchKeys } from './apply/touch-keys.ts';
 import { DOCUMENT_KINDS, type PeopleCommandBody } from './types.ts';
 import type { Commands } from '../commands/declaration.ts';
 import { added, checked, count, flag, list, named, nullable, object, oneOf, orElse, since, text, value } from '../commands/fields.ts';
-import { AUDIT_READS_FIELDS, applyAuditReads } from '../restricted/commands.ts';
+import { AUDIT_READS_FIELDS } from '../restricted/types.ts';
+import { applyAuditReads } from '../restricted/commands.ts';
 
 /** Owner of a personal key. Dropping it below level 3 would make the key independent of its owner, so that is an error. */
 const person = checked(since(3, orElse(text, null), undefined), (id, coding) => {

@@ -1,7 +1,7 @@
 /** Statements for people and documents. They run seldom, and therefore through drizzle. Their names say what they do to which table. */
 import { and, desc, eq, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
-import { documents, people } from '../schema.ts';
+import { documents, people } from './schema.ts';
 import { p, value } from '../apply/placeholders.ts';
 
 export function peopleStatements(db: BetterSQLite3Database) {

@@ -1,6 +1,6 @@
 /**
  * Commands, results and queries about people and the rules for them. They exist from level 3 on, and are part of the contract in
- * `types.ts`.
+ * `../types.ts`.
  */
 import type { LogPosition } from '../../../lib/contract/model.ts';
 

@@ -5,9 +5,10 @@ import type { Ownership } from '../../shards/ownership.ts';
 import type { Connection } from '../database.ts';
 import { DirectSelect, namesOf } from '../direct-statements.ts';
 import { meta } from '../schema.ts';
-import type { Deletions } from '../entries/deletions.ts';
-import type { KnownDeletions } from '../entries/read/pending-deletions.ts';
+import { type DeletionRow, Deletions, NO_DELETIONS } from '../entries/deletions.ts';
 import type { OwnedRanges } from '../shards/read/owned-ranges.ts';
+import { asc } from 'drizzle-orm';
+import { deletions } from '../entries/schema.ts';
 
 export interface ReadPoint {
   readonly applied: LogPosition;
@@ -44,7 +45,6 @@ export function prepareReadPoint({ sqlite, db }: Connection, kept: OwnedRanges, 
   return () => {
     const row = must(select.get({}), 'a state has its meta row');
     const { term, index, auditFloorIndex, historyFloorIndex, ownershipIndex, guard, readGuard, changeFloor } = row;
-    const [ownership, deletions] = [kept.at(ownershipIndex), ending.at(row.deletionsIndex)];
     return {
       applied: { term, index },
       auditFloorIndex,
@@ -53,8 +53,29 @@ export function prepareReadPoint({ sqlite, db }: Connection, kept: OwnedRanges, 
       guard,
       readGuard,
       changeFloor,
-      ownership,
-      deletions,
+      ownership: kept.at(ownershipIndex),
+      deletions: ending.at(row.deletionsIndex),
     };
   };
+}
+
+/** Caches the unfinished deletions. They are valid while the index of their last change stays the same. */
+export class KnownDeletions {
+  readonly #rows: () => readonly DeletionRow[];
+  #index = 0;
+  #deletions = NO_DELETIONS;
+
+  constructor({ db }: Connection) {
+    const select = db.select().from(deletions).orderBy(asc(deletions.id)).prepare();
+    this.#rows = () => select.all();
+  }
+
+  /** The deletions at this index. To be called within the transaction that has read the index. */
+  at(deletionsIndex: number): Deletions {
+    if (deletionsIndex !== this.#index) {
+      this.#deletions = deletionsIndex === 0 ? NO_DELETIONS : new Deletions(this.#rows());
+      this.#index = deletionsIndex;
+    }
+    return this.#deletions;
+  }
 }

@@ -9,7 +9,10 @@ import { must } from '../../../lib/kernel/assert.ts';
 import { type Connection, connectCopier } from '../database.ts';
 import { readCluster } from '../genesis.ts';
 import { preparePurgeStore } from '../purge/schema.ts';
-import { AUDIT_ORDINALS, audit, documents, meta, moves, registry, revisions } from '../schema.ts';
+import { AUDIT_ORDINALS, audit, meta } from '../schema.ts';
+import { documents } from '../identity/schema.ts';
+import { moves, registry } from './schema.ts';
+import { revisions } from '../entries/schema.ts';
 
 /** The newest changes of `default` that a state knows of. No state may know more than that of `default` itself. */
 export interface KnownEpochs {

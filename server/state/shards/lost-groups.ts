@@ -14,7 +14,9 @@ import { confOfMembers } from '../member-info.ts';
 import { recordOf } from './move-rows.ts';
 import { partitionOf } from './partition.ts';
 import { parseLedgerRow, parseRegistry, registryContent } from './registry-content.ts';
-import { archives, documents, ledger, meta, moves, registry, terms } from '../schema.ts';
+import { archives, ledger, moves, registry } from './schema.ts';
+import { documents } from '../identity/schema.ts';
+import { meta, terms } from '../schema.ts';
 
 /** What is lost with one group. */
 export interface LostGroup {

@@ -4,7 +4,7 @@ import type { MoveCursor, MoveRecord } from '../../shards/import.ts';
 import { Ownership } from '../../shards/ownership.ts';
 import type { ShardRange } from '../../shards/types.ts';
 import { partitionOf } from './partition.ts';
-import type { archives, moves } from '../schema.ts';
+import type { archives, moves } from './schema.ts';
 
 export type MoveRow = typeof moves.$inferSelect;
 

@@ -4,7 +4,9 @@
 import { and, asc, eq, gt, isNotNull, lt, lte, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import type { EntryType } from '../../../lib/contract/model.ts';
-import { archivedEvents, archives, entries, idempotency, ledger, moves, namespaces, registry, revisions } from '../schema.ts';
+import { archivedEvents, archives, ledger, moves, registry } from './schema.ts';
+import { entries, namespaces, revisions } from '../entries/schema.ts';
+import { idempotency } from '../schema.ts';
 import { p, revisionRow, value } from '../apply/placeholders.ts';
 
 function registryStatements(db: BetterSQLite3Database) {

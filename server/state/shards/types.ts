@@ -1,4 +1,4 @@
-/** Commands, results and queries about groups, routes and moves. They are part of the contract in `types.ts`. */
+/** Commands, results and queries about groups, routes and moves. They are part of the contract in `../types.ts`. */
 import type { ArchiveRecord, ArchivedEvent } from '../../shards/archive.ts';
 import type { ImportRow, MoveCursor, MoveRecord } from '../../shards/import.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';

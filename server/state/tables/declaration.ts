@@ -1,8 +1,5 @@
 /** What the state machine has to know about a table besides its columns. */
 import type { AnySQLiteColumn, SQLiteTable } from 'drizzle-orm/sqlite-core';
-import type { ApplyContext } from '../apply/context.ts';
-import type { Budget } from '../shards/apply/sweep.ts';
-import type { CommandBody } from '../types.ts';
 
 /** Last format whose tables `ddl.ts` spells out. Later tables and columns are created from their declarations. */
 export const BASE_FORMAT = 3;
@@ -25,6 +22,6 @@ export interface TableDeclaration {
    * - `stays`: they belong to the group, for the given reason.
    */
   readonly move: 'with-namespace' | 'custom' | { readonly stays: string };
-  /** The function by which `expire` removes old rows within its budget, or what else bounds the table. */
-  readonly retention: ((context: ApplyContext, body: Extract<CommandBody, { type: 'expire' }>, budget: Budget) => void) | string;
+  /** What bounds the table. Rows that expire are removed by a call in `apply/expire.ts`. */
+  readonly retention: string;
 }

@@ -1,26 +1,10 @@
 /** All tables. Their order is part of the state hash, and the order in which a move copies them: add new ones at the end. */
 import { REQUEST_TABLES } from '../change-requests/tables.ts';
 import { DESCRIPTIONS_TABLE } from '../descriptions/schema.ts';
-import {
-  apiKeys,
-  archivedEvents,
-  archives,
-  audit,
-  cluster,
-  deletions,
-  documents,
-  entries,
-  idempotency,
-  ledger,
-  lineages,
-  meta,
-  moves,
-  namespaces,
-  people,
-  registry,
-  revisions,
-  terms,
-} from '../schema.ts';
+import { apiKeys, documents, people } from '../identity/schema.ts';
+import { archivedEvents, archives, ledger, moves, registry } from '../shards/schema.ts';
+import { audit, cluster, idempotency, lineages, meta, terms } from '../schema.ts';
+import { deletions, entries, namespaces, revisions } from '../entries/schema.ts';
 import type { TableDeclaration } from './declaration.ts';
 import { WEBHOOK_PROGRESS_TABLE } from '../webhooks/schema.ts';
 import { LOCAL_USERS_TABLE, USER_REMOVALS_TABLE } from '../identity/users/schema.ts';

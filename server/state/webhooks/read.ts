@@ -7,7 +7,8 @@ import { EVENT_FIELDS } from '../shards/read/archive.ts';
 import { auditPlace } from '../read/audit.ts';
 import { prepareEventsAfter } from '../read/changes.ts';
 import type { ReadPoint } from '../read/read-point.ts';
-import { archivedEvents, archives, AUDIT_ORDINALS, lineages } from '../schema.ts';
+import { archivedEvents, archives } from '../shards/schema.ts';
+import { AUDIT_ORDINALS, lineages } from '../schema.ts';
 import type { AnswerOf, Query } from '../types.ts';
 import { webhookProgress } from './schema.ts';
 

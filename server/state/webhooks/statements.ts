@@ -1,7 +1,7 @@
 import { and, eq } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { p, value } from '../apply/placeholders.ts';
-import { documents } from '../schema.ts';
+import { documents } from '../identity/schema.ts';
 import { webhookProgress } from './schema.ts';
 
 export function webhookStatements(db: BetterSQLite3Database) {

@@ -6,7 +6,7 @@
  */
 import { and, asc, eq, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
-import { entries, revisions } from '../../schema.ts';
+import { entries, revisions } from '../schema.ts';
 import type { AnswerOf, Query } from '../../types.ts';
 import { type EntryScan, effectiveAsOf, entryIndex, inRange, keyRange, liveFields, revisionIdAsOf } from './list.ts';
 import type { PendingDeletions } from './pending-deletions.ts';

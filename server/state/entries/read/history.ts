@@ -1,7 +1,7 @@
 /** Reads the kept revisions of one key. */
 import { and, desc, eq, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
-import { entries, revisions } from '../../schema.ts';
+import { entries, revisions } from '../schema.ts';
 import type { AnswerOf, Query, RevisionRow } from '../../types.ts';
 import type { PendingDeletions } from './pending-deletions.ts';
 import type { ReadPoint } from '../../read/read-point.ts';

@@ -10,9 +10,9 @@ import { type SQL, and, asc, eq, sql } from 'drizzle-orm';
 import { prefixEnd } from '../../access.ts';
 import type { Connection } from '../../database.ts';
 import { DirectSelect, namesOf } from '../../direct-statements.ts';
-import { entries, namespaces, revisions } from '../../schema.ts';
+import { entries, namespaces, revisions } from '../schema.ts';
 import type { AnswerOf, EntryRow, Query } from '../../types.ts';
-import { ABOVE_ALL_TEXT } from '../../read/bounds.ts';
+import { ABOVE_ALL_TEXT, type KeyRange } from '../../read/bounds.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
 import { pageAmong, prepareWrittenSince } from './written-since.ts';
 import { type RevisionHeader, type ValueReader, answerBytes, entryRow, revisionFields } from './revision-rows.ts';
@@ -28,12 +28,6 @@ export const entryIndex = sql`iif(${entries.origin} IS NULL, ${entries.positionI
 
 /** Fields for reading the present state. Fields that `entries` has are read there, and not after the value in `revisions`. */
 export const liveFields = { ...revisionFields, origin: entries.origin };
-
-/** Keys of a namespace in `[from, to)`. */
-export interface KeyRange {
-  readonly from: string;
-  readonly to: string | Buffer;
-}
 
 /** Keys that start with `prefix` and come after `after`. The first string above `after` is `after` with U+0000. */
 export function keyRange(prefix: string, after: string | null): KeyRange {

@@ -3,7 +3,7 @@ import { and, asc, eq, sql } from 'drizzle-orm';
 import { inScope, namespaceRanges } from '../../access.ts';
 import type { Connection } from '../../database.ts';
 import { DirectSelect, columnsOf } from '../../direct-statements.ts';
-import { namespaces } from '../../schema.ts';
+import { namespaces } from '../schema.ts';
 import type { AnswerOf, NamespaceRow, Query } from '../../types.ts';
 import { ABOVE_ALL_TEXT } from '../../read/bounds.ts';
 import type { ReadPoint } from '../../read/read-point.ts';

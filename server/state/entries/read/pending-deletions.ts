@@ -1,34 +1,13 @@
 /** Adds deletions that are not written yet to what readers see: those of entries whose namespace is being swept. */
 import { and, asc, eq, sql } from 'drizzle-orm';
 import type { Connection } from '../../database.ts';
-import { type DeletionRow, Deletions, NO_DELETIONS } from '../deletions.ts';
-import { deletions, entries, revisions } from '../../schema.ts';
-import type { KeyRange } from './list.ts';
+import type { DeletionRow } from '../deletions.ts';
+import { entries, revisions } from '../schema.ts';
+import type { KeyRange } from '../../read/bounds.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
 import { type RevisionHeader, revisionFields } from './revision-rows.ts';
 
 const p = sql.placeholder;
-
-/** Caches the unfinished deletions. They are valid while the index of their last change stays the same. */
-export class KnownDeletions {
-  readonly #rows: () => readonly DeletionRow[];
-  #index = 0;
-  #deletions = NO_DELETIONS;
-
-  constructor({ db }: Connection) {
-    const select = db.select().from(deletions).orderBy(asc(deletions.id)).prepare();
-    this.#rows = () => select.all();
-  }
-
-  /** The deletions at this index. To be called within the transaction that has read the index. */
-  at(deletionsIndex: number): Deletions {
-    if (deletionsIndex !== this.#index) {
-      this.#deletions = deletionsIndex === 0 ? NO_DELETIONS : new Deletions(this.#rows());
-      this.#index = deletionsIndex;
-    }
-    return this.#deletions;
-  }
-}
 
 /** The deletion of an entry as a revision, derived from its newest one. */
 function deletionOf(newest: RevisionHeader, deletion: DeletionRow): RevisionHeader {

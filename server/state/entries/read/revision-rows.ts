@@ -5,7 +5,7 @@ import type { Connection } from '../../database.ts';
 import { descriptionOf } from '../../descriptions/schema.ts';
 import { DirectSelect } from '../../direct-statements.ts';
 import { StateCorruptionError } from '../../errors.ts';
-import { revisions } from '../../schema.ts';
+import { revisions } from '../schema.ts';
 import type { EntryRow, RevisionRow } from '../../types.ts';
 import { verifiedValue } from '../../value-hash.ts';
 import type { Stored } from '../../../libraries/encryption/envelope.ts';

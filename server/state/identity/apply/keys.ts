@@ -1,6 +1,6 @@
 /** Shared functions of the commands on API keys. */
 import type { ApiKey } from '../../../../lib/contract/model.ts';
-import type { apiKeys } from '../../schema.ts';
+import type { apiKeys } from '../schema.ts';
 import { timeText } from '../../time-text.ts';
 import { REVIEW_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import type { ApplyContext } from '../../apply/context.ts';

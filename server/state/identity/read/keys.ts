@@ -2,8 +2,9 @@
 import { type SQL, asc, eq, gt, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { must } from '../../../../lib/kernel/assert.ts';
-import { apiKeyOf, type ApiKeyRecord } from '../apply/keys.ts';
-import { apiKeys, meta } from '../../schema.ts';
+import { type ApiKeyRecord, apiKeyOf } from '../apply/keys.ts';
+import { apiKeys } from '../schema.ts';
+import { meta } from '../../schema.ts';
 import type { AnswerOf, ApiKeyRow, Query } from '../../types.ts';
 import type { SingleAnswer } from '../../entries/read/entry.ts';
 

@@ -2,7 +2,8 @@
 import { and, asc, desc, eq, gt, lt, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { must } from '../../../../lib/kernel/assert.ts';
-import { documents, meta, people } from '../../schema.ts';
+import { documents, people } from '../schema.ts';
+import { meta } from '../../schema.ts';
 import type { AnswerOf, DocumentRow, PeopleQueries, PersonRow, Query } from '../../types.ts';
 
 const p = sql.placeholder;

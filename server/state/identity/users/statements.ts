@@ -2,7 +2,8 @@
 import { and, asc, count, eq, gt, isNull, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { p, value } from '../../apply/placeholders.ts';
-import { apiKeys, audit, documents, people } from '../../schema.ts';
+import { apiKeys, documents, people } from '../schema.ts';
+import { audit } from '../../schema.ts';
 import { localUsers, userRemovals } from './schema.ts';
 
 export function userStatements(db: BetterSQLite3Database) {

@@ -5,8 +5,7 @@ import { parseRegistry } from '../registry-content.ts';
 import { archiveRecordOf } from '../move-rows.ts';
 import { AUDIT_ORDINALS } from '../../schema.ts';
 import type { ArchiveCommandBody, CommandResult } from '../../types.ts';
-import type { ApplyContext } from '../../apply/context.ts';
-import type { Budget } from './sweep.ts';
+import type { ApplyContext, Budget } from '../../apply/context.ts';
 import { storedOf, valueCells } from '../../stored-value.ts';
 
 function answer({ statements }: ApplyContext, group: string): CommandResult {

@@ -9,10 +9,10 @@ import type { ShardRange } from '../../../shards/types.ts';
 import { type MoveRow, rangeOf, recordOf } from '../move-rows.ts';
 import { partitionOf } from '../partition.ts';
 import type { CommandResult, RangeCommandBody } from '../../types.ts';
-import type { ApplyContext } from '../../apply/context.ts';
+import type { ApplyContext, Budget } from '../../apply/context.ts';
 import { raiseGuard } from '../../identity/apply/documents.ts';
 import { importBytes, importRow } from './import-rows.ts';
-import { type Budget, sweep } from './sweep.ts';
+import { sweep } from './sweep.ts';
 
 type Body<T extends RangeCommandBody['type']> = Extract<RangeCommandBody, { type: T }>;
 

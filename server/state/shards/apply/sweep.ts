@@ -5,12 +5,7 @@
 import { covers } from '../../../shards/range.ts';
 import { type MoveRow, rangeOf } from '../move-rows.ts';
 import { partitionOf } from '../partition.ts';
-import type { ApplyContext } from '../../apply/context.ts';
-
-/** Number of rows that a command may still read or remove. */
-export interface Budget {
-  rows: number;
-}
+import type { ApplyContext, Budget } from '../../apply/context.ts';
 
 /** Extent of a sweep. `entries`: entries and namespaces, while their history stays. `history`: the history as well. */
 export type Swept = 'entries' | 'history';

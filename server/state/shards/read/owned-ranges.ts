@@ -3,7 +3,7 @@ import { asc } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import type { Ownership } from '../../../shards/ownership.ts';
 import { ownershipOf, recordOf } from '../move-rows.ts';
-import { moves } from '../../schema.ts';
+import { moves } from '../schema.ts';
 import type { AnswerOf, Query, QueryName } from '../../types.ts';
 
 /** Caches the set of namespaces that the group keeps. It is valid while the index of its last change stays the same. */

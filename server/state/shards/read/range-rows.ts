@@ -18,7 +18,8 @@ import {
 import { covers } from '../../../shards/range.ts';
 import type { Connection } from '../../database.ts';
 import { partitionOf } from '../partition.ts';
-import { AUDIT_ORDINALS, audit, entries, idempotency, namespaces, revisions } from '../../schema.ts';
+import { AUDIT_ORDINALS, audit, idempotency } from '../../schema.ts';
+import { entries, namespaces, revisions } from '../../entries/schema.ts';
 import { type NamespaceTable, prepareNamespaceTables } from '../../tables/namespace-rows.ts';
 import type { AnswerOf, Query } from '../../types.ts';
 import { changesOf } from '../../entries/read/change-numbers.ts';

@@ -3,7 +3,7 @@ import { asc, eq, gt, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { covers } from '../../../shards/range.ts';
 import { partitionOf } from '../partition.ts';
-import { entries, namespaces, revisions } from '../../schema.ts';
+import { entries, namespaces, revisions } from '../../entries/schema.ts';
 import type { AnswerOf, Query } from '../../types.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
 import { plaintextBytesIn } from '../../stored-value.ts';

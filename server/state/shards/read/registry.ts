@@ -2,7 +2,7 @@
 import { asc } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { parseLedgerRow, parseRegistry } from '../registry-content.ts';
-import { ledger, registry } from '../../schema.ts';
+import { ledger, registry } from '../schema.ts';
 import type { AnswerOf } from '../../types.ts';
 
 export function prepareRegistry(db: BetterSQLite3Database): () => AnswerOf<'registry'> {

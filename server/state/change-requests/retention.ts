@@ -1,0 +1,24 @@
+/** Retention of change requests. */
+import type { ApplyContext, Budget } from '../apply/context.ts';
+import { changeRequests } from './schema.ts';
+
+/** Removes finished requests that are as old as expired audit events, each as a whole. */
+export function expireRequests(context: ApplyContext, { auditBeforeMs }: { readonly auditBeforeMs: number }, budget: Budget): void {
+  const { requests } = context.statements;
+  for (const name of requests.endedBefore.all({ beforeMs: auditBeforeMs, rows: budget.rows })) {
+    if (budget.rows <= 0) return;
+    // A request that a move is still bringing may be reopened in the group that keeps it.
+    if (!context.keeps(name.namespace)) continue;
+    const isNewest = requests.newest.get(name)?.number === name.number;
+    for (const removal of requests.removals) budget.rows -= removal.run(name).changes;
+    if (isNewest)
+      context.store(changeRequests, {
+        ...name,
+        state: 'expired',
+        createdMs: 0,
+        endedMs: Number.MAX_SAFE_INTEGER,
+        automatic: 0,
+        head: null,
+      });
+  }
+}
