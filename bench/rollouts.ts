@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { type Socket, connect } from 'node:net';
 import { Pool } from 'undici';
 import { RealCluster } from '../e2e/cluster/cluster.ts';
-import { until } from '../e2e/cluster/until.ts';
+import { until } from '../testing/harness/until.ts';
 import { createNodeClient } from '../lib/client/node/create-node-client.ts';
 import { INSTANCE_HEADER, REPORT_MS } from '../lib/contract/rollouts.ts';
 import { must } from '../lib/kernel/assert.ts';

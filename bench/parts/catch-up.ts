@@ -1,7 +1,7 @@
 /** How long a follower needs to catch up after an absence, from the log and from a copy of the state. */
 import { RealCluster } from '../../e2e/cluster/cluster.ts';
 import type { NodeProcess } from '../../e2e/cluster/node-process.ts';
-import { until } from '../../e2e/cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { behindTheLog, calmOf, metricsOf, msUntilApplied, plan } from '../subjects/faulty-cluster.ts';
 import { metricOf } from '../subjects/metrics.ts';
 import type { Context } from './context.ts';

@@ -1,7 +1,7 @@
 /** The cost of a leader's death: the time until there is a new leader, and until a write is acknowledged again. */
 import { RealCluster } from '../../e2e/cluster/cluster.ts';
 import type { NodeProcess } from '../../e2e/cluster/node-process.ts';
-import { until } from '../../e2e/cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { percentile } from '../stats.ts';
 import { metricOf } from '../subjects/metrics.ts';
 import { metricsOf } from '../subjects/faulty-cluster.ts';

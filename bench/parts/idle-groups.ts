@@ -2,7 +2,7 @@
  * The cost of groups in which nothing happens. Two clusters of three nodes run at the same time, one with the maximum number of groups
  * and one with a single group.
  */
-import { until } from '../../e2e/cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { GROUPS_MAX } from '../../server/shards/changes.ts';
 import { type Spread, spreadOf } from '../stats.ts';
 import { ConfmanCluster } from '../subjects/confman.ts';

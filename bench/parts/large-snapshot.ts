@@ -3,7 +3,7 @@
  */
 import { RealCluster } from '../../e2e/cluster/cluster.ts';
 import type { NodeProcess } from '../../e2e/cluster/node-process.ts';
-import { until } from '../../e2e/cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { behindTheLog, calmOf, metricsOf, msUntilApplied } from '../subjects/faulty-cluster.ts';
 import { metricOf } from '../subjects/metrics.ts';
 import type { Context, Expectation } from './context.ts';

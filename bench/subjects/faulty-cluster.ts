@@ -1,7 +1,7 @@
 /** Helpers for a cluster of real processes that may be killed, like those of the fault tests, and for the metrics of its nodes. */
 import type { RealCluster } from '../../e2e/cluster/cluster.ts';
 import type { NodeProcess } from '../../e2e/cluster/node-process.ts';
-import { until } from '../../e2e/cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import type { RequestPlan } from '../load/plan.ts';
 import { ENTRY_PATH, VALUE } from '../payload.ts';
 import { metricOf } from './metrics.ts';

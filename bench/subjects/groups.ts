@@ -1,7 +1,7 @@
 /** Creates the groups of a measured cluster, routes namespaces to them, and makes a chosen node their leader. */
 import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
-import { until } from '../../e2e/cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import type { ConfmanCluster, ConfmanNode } from './confman.ts';
 
 const SETTLE_MS_MAX = 180_000;

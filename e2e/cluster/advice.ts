@@ -4,7 +4,7 @@ import type { Reason } from '../../lib/contract/cluster.ts';
 import { confman } from './cli.ts';
 import { RealCluster, type RealClusterOptions } from './cluster.ts';
 import type { NodeProcess } from './node-process.ts';
-import { until } from './until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 export type Nodes = [NodeProcess, NodeProcess, NodeProcess, NodeProcess];
 

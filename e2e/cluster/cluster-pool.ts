@@ -5,7 +5,7 @@
 import { rmSync } from 'node:fs';
 import { RealCluster, type RealClusterOptions } from './cluster.ts';
 import type { NodeProcess } from './node-process.ts';
-import { until } from './until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 /** Little log is kept, so that a node which was away for long needs a copy of the state. Old history and audit events go. */
 export const SHORT_LOG: RealClusterOptions = {

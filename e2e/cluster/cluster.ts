@@ -9,8 +9,8 @@ import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts
 import { type RawAnswer, type RawRequest, rawRequest } from './http.ts';
 import { NodeProcess } from './node-process.ts';
 import { PeerNetwork } from './peer-network.ts';
-import { freePorts } from './ports.ts';
-import { until } from './until.ts';
+import { freePorts } from '../../testing/harness/ports.ts';
+import { until } from '../../testing/harness/until.ts';
 
 export interface RealClusterOptions {
   /** Number of nodes, whose names are n1, n2 and so on; 3 by default. */

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SqliteStateReader } from '../../server/state/sqlite-state-reader.ts';
 import type { NodeProcess } from './node-process.ts';
-import { until } from './until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 export interface Content {
   readonly index: number;

@@ -1,7 +1,7 @@
 /** Changes groups and routes of a real cluster for tests. */
 import type { RealCluster } from './cluster.ts';
 import type { NodeProcess } from './node-process.ts';
-import { until } from './until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 /** Changes the registry. The request is repeated until it succeeds, because a new cluster may still have to raise its level. */
 export async function changeRegistry(cluster: RealCluster, path: string, method: 'POST' | 'PUT' | 'DELETE', body?: unknown): Promise<void> {

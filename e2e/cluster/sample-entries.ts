@@ -2,7 +2,7 @@
 import { expect } from 'vitest';
 import type { RealCluster } from './cluster.ts';
 import type { NodeProcess } from './node-process.ts';
-import { until } from './until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 const COUNT = 12;
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { expectAllWritten } from '../cluster/convergence.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { EncryptionFixture, OLD_KEY } from './fixture.ts';
 import { logsOf, POSTGRES, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';

@@ -6,7 +6,7 @@ import { must } from '../../lib/kernel/assert.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import { EncryptionFixture, LATEST, OLD_KEY } from './fixture.ts';
 import { LOGS, RAFT, type Store } from './logs.ts';

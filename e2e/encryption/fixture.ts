@@ -14,7 +14,7 @@ import { type RawAnswer, rawRequest } from '../cluster/http.ts';
 import { Load } from '../cluster/load.ts';
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import type { LogKind, Store } from './logs.ts';
 
 export const OLD_KEY = randomBytes(32);

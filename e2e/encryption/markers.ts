@@ -6,7 +6,7 @@ import type { EntryType } from '../../lib/contract/model.ts';
 import { EventReader } from '../../server/http/testing/sse.ts';
 import { revisionHash } from '../../server/state/value-hash.ts';
 import type { RawAnswer } from '../cluster/http.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import type { EncryptionFixture } from './fixture.ts';
 import type { Trace } from './traces.ts';
 

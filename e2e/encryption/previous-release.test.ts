@@ -9,7 +9,7 @@ import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts
 import { expectAllWritten } from '../cluster/convergence.ts';
 import { type Build, buildOfCommit, hasCommit, PRE_RELEASE } from '../cluster/builds.ts';
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { EncryptionFixture, OLD_KEY } from './fixture.ts';
 import { logsOf, POSTGRES, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';

@@ -8,7 +8,7 @@ import { connectReader } from '../../server/state/database.ts';
 import { expectEqualContents } from '../cluster/convergence.ts';
 import type { RawAnswer } from '../cluster/http.ts';
 import { changeRegistry } from '../cluster/registry.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from './fixture.ts';
 import { ETCD, logsOf, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';

@@ -8,7 +8,7 @@ import { EncryptionFixture, NEW_KEY, OLD_KEY } from './fixture.ts';
 import { RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
 import { envelopeTraces, findTraces } from './traces.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 test.each([
   { behind: 'default', what: 'the first activation', options: {} },

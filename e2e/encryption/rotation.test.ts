@@ -10,7 +10,7 @@ import { revisionHash } from '../../server/state/value-hash.ts';
 import { expectEqualContents } from '../cluster/convergence.ts';
 import { confman } from '../cluster/cli.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { EncryptionFixture, LATEST, NEW_KEY, OLD_KEY } from './fixture.ts';
 import { expectNoDisruption } from './clients.ts';
 import { logsOf, POSTGRES, RAFT } from './logs.ts';

@@ -5,7 +5,7 @@ import { entryPath } from '../../lib/contract/api-paths.ts';
 import { EventReader } from '../../server/http/testing/sse.ts';
 import { WebhookReceiver } from '../../server/features/webhooks/testing/webhook-receiver.ts';
 import { expectEqualContents } from '../cluster/convergence.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from './fixture.ts';
 import { logsOf, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';

@@ -4,7 +4,7 @@ import { join, relative } from 'node:path';
 import { idOfKey } from '../../server/libraries/encryption/keyring.ts';
 import { connectReader } from '../../server/state/database.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { type EncryptionFixture, LATEST } from './fixture.ts';
 
 export interface Trace {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { confman } from '../cluster/cli.ts';
-import { freeClusterPort } from '../cluster/ports.ts';
+import { freeClusterPort } from '../../testing/harness/ports.ts';
 
 export async function localCluster() {
   const folder = mkdtempSync(join(tmpdir(), 'confman-up-'));

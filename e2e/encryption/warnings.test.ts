@@ -7,8 +7,8 @@ import { entryPath } from '../../lib/contract/api-paths.ts';
 import { idOfKey } from '../../server/libraries/encryption/keyring.ts';
 import { confman } from '../cluster/cli.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { freePorts } from '../cluster/ports.ts';
-import { until } from '../cluster/until.ts';
+import { freePorts } from '../../testing/harness/ports.ts';
+import { until } from '../../testing/harness/until.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from './fixture.ts';
 import { RAFT } from './logs.ts';
 

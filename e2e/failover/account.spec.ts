@@ -2,7 +2,7 @@ import type { Page } from '@playwright/test';
 import { createClient } from '../../lib/client/create-client.ts';
 import { ProviderProcess } from '../../server/auth/testing/provider-process.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import { freePorts } from '../cluster/ports.ts';
+import { freePorts } from '../../testing/harness/ports.ts';
 import { publishAndRevert, RequestPage } from '../pages/request-page.ts';
 import { SignInPage } from '../pages/sign-in-page.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';

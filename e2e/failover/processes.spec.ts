@@ -1,6 +1,6 @@
 /** Nodes that die and come while somebody works in the console. */
 import type { RealCluster } from '../cluster/cluster.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { ClusterPage } from '../pages/cluster-page.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { Shell } from '../pages/shell.ts';

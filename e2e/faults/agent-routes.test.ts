@@ -8,7 +8,7 @@ import { RealCluster } from '../cluster/cluster.ts';
 import { type RawAnswer, rawRequest } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { POSTGRES, RAFT, type Store } from '../encryption/logs.ts';
 import { Fleet } from '../rollouts/fleet.ts';
 

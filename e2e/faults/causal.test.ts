@@ -5,7 +5,7 @@ import type { RawAnswer } from '../cluster/http.ts';
 import { takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 /** By the group that leads them, for most of the test: each group has a leader with another clock. */
 const PLACES = [

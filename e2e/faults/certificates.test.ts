@@ -8,7 +8,7 @@ import { TestAuthority } from '../../server/peers/testing/certificates.ts';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { CLI } from '../rollouts/fleet.ts';
 
 const DAY_MS = 86_400_000;

@@ -6,7 +6,7 @@ import { Database } from '../../server/libraries/sqlite/driver.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 let cluster: RealCluster;
 /** The nodes that stay in service when one differs from them. */

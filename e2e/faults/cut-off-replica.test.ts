@@ -5,7 +5,7 @@ import { RealCluster } from '../cluster/cluster.ts';
 import { rawRequest } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 let cluster: RealCluster;
 let [voter, replica, other] = [] as unknown as [NodeProcess, NodeProcess, NodeProcess];

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { mountVolume } from '../cluster/volume.ts';
 
 const MIB = 2 ** 20;

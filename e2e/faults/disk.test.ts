@@ -8,7 +8,7 @@ import { damageLog, damageState } from '../cluster/damage.ts';
 import { expectFilled, fill } from '../cluster/sample-entries.ts';
 import { takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 let cluster: RealCluster;
 /** Of the last write. */

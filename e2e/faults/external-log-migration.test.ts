@@ -10,7 +10,7 @@ import { RealCluster } from '../cluster/cluster.ts';
 import { takeCluster } from '../cluster/cluster-pool.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 const one = (cluster: RealCluster): NodeProcess => cluster.nodes[0] as NodeProcess;
 

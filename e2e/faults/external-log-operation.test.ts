@@ -9,8 +9,8 @@ import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { freePorts } from '../cluster/ports.ts';
-import { until } from '../cluster/until.ts';
+import { freePorts } from '../../testing/harness/ports.ts';
+import { until } from '../../testing/harness/until.ts';
 
 const END_SESSIONS = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'confman'";
 const ROLE = 'ALTER ROLE confman';

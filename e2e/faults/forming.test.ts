@@ -8,7 +8,7 @@ import { expectEqualContents } from '../cluster/convergence.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { releaseCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 const LINEARIZABLE = { 'x-confman-consistency': 'linearizable', 'x-confman-max-wait': '20s' };
 

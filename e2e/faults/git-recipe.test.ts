@@ -8,7 +8,7 @@ import type { RequestSummary } from '../../lib/contract/schemas/change-requests.
 import { TestIssuer } from '../../server/auth/testing/test-issuer.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { Workflow, recipeBlocks, shell } from '../cluster/workflow.ts';
 
 const GITHUB = 'https://token.actions.githubusercontent.com';

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { CLI } from '../rollouts/fleet.ts';
 
 const PROGRAM = [process.execPath, '-e', 'console.log(`V=${process.env.V}`); process.stdin.on("end", process.exit).resume()'];

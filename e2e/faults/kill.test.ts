@@ -5,7 +5,7 @@ import { RealCluster } from '../cluster/cluster.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { SeededRandom } from '../cluster/seeded-random.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 const WRITERS = 8;
 /** So large that nearly always another thread is copying a checkpoint of the state. */

@@ -6,7 +6,7 @@ import { expectEqualContents } from '../cluster/convergence.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { releaseCluster, takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 const LINEARIZABLE = { 'x-confman-consistency': 'linearizable', 'x-confman-max-wait': '3s' };
 /** Where an answer has to come. */

@@ -7,7 +7,7 @@ import type { RawAnswer } from '../cluster/http.ts';
 import { takeCluster } from '../cluster/cluster-pool.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 const EXIT_REMOVED = 6;
 

@@ -4,7 +4,7 @@ import type { RealCluster } from '../cluster/cluster.ts';
 import { takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { movesEnd } from '../cluster/registry.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 let cluster: RealCluster;
 

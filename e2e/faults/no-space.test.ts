@@ -10,7 +10,7 @@ import { Database } from '../../server/libraries/sqlite/driver.ts';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster, type RealClusterOptions } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { mountVolume } from '../cluster/volume.ts';
 
 const MIB = 2 ** 20;

@@ -7,7 +7,7 @@ import { tearTail } from '../cluster/damage.ts';
 import { expectFilled, fill } from '../cluster/sample-entries.ts';
 import { releaseCluster, takeCluster } from '../cluster/cluster-pool.ts';
 import { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 const NAMESPACE = 'mishaps';
 

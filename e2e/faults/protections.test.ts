@@ -7,7 +7,7 @@ import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 /** Too large for the schema. It is the first revision of `db/pin`, and what each way tries to write. */
 const PIN = '7654321';

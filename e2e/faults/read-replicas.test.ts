@@ -5,7 +5,7 @@ import type { Snapshot } from '../../lib/client/view/state.ts';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 const VOTERS = ['n1', 'n2', 'n3'];
 

@@ -10,7 +10,7 @@ import { takeCluster } from '../cluster/cluster-pool.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'confman-restore-groups-'));
 const file = join(folder, 'all.confman-backup');

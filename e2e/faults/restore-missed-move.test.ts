@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 const LOST = 'version-lost-in-restore';
 

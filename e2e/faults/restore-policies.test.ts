@@ -8,7 +8,7 @@ import { type ApiRequest, RealCluster } from '../cluster/cluster.ts';
 import type { RawAnswer } from '../cluster/http.ts';
 import { takeCluster } from '../cluster/cluster-pool.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 /** Each is a group and the prefix routed to it. Their names sort before and after `default`. */
 const GROUPS = ['cards', 'pay'];

@@ -9,8 +9,8 @@ import { expectAllWritten } from '../cluster/convergence.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess, NodeSpec } from '../cluster/node-process.ts';
-import { freePorts } from '../cluster/ports.ts';
-import { until } from '../cluster/until.ts';
+import { freePorts } from '../../testing/harness/ports.ts';
+import { until } from '../../testing/harness/until.ts';
 
 const [OLD, NEW] = ['the secret before the rotation', 'the secret after the rotation'];
 type Change = (spec: NodeSpec) => NodeSpec;

@@ -1,7 +1,7 @@
 /** The core of the tests in `e2e/rollouts`. */
 import { expect, onTestFinished, test } from 'vitest';
 import { RealCluster } from '../cluster/cluster.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { Fleet } from '../rollouts/fleet.ts';
 
 test('a bad value reaches one program and is rolled back, and a good one reaches all although the leader dies', async () => {

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 let cluster: RealCluster;
 

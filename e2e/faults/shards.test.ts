@@ -7,7 +7,7 @@ import type { RawAnswer } from '../cluster/http.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 const GROUPS = ['g1', 'g2', 'g3', 'g4', 'g5', 'g6', 'g7'];
 const NAMESPACES = Array.from({ length: 60 }, (_, at) => `team${at % 6}/service${String(at).padStart(2, '0')}`);

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { TestWorkspace } from '../../server/cli/testing/test-io.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { changeRegistry } from '../cluster/registry.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { CLI } from '../rollouts/fleet.ts';
 
 const SERVICES = ['api', 'cart', 'web'];

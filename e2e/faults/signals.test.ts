@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { expect, onTestFinished, test } from 'vitest';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { Fleet } from '../rollouts/fleet.ts';
 
 test('SIGUSR1 opens no debugger in a node', async () => {

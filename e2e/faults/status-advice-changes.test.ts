@@ -7,7 +7,7 @@ import { ETCD_PROGRAM, EtcdServer, hasEtcd } from '../../server/external-log/tes
 import { addressesOf, prepare } from '../cluster/advice.ts';
 import { confman } from '../cluster/cli.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 test('member-joining, for a learner beyond max-voters', async () => {
   const { cluster, nodes, reports, cleared, run } = await prepare({ nodes: 4, joining: 1, flags: ['--max-voters', '3'] });

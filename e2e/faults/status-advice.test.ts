@@ -7,7 +7,7 @@ import { hasPostgres, PostgresServer } from '../../server/external-log/testing/p
 import { addressesOf, prepare, type Nodes } from '../cluster/advice.ts';
 import { confman } from '../cluster/cli.ts';
 import { damageState } from '../cluster/damage.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 test('forming, joining, member-awaited and foreign', async () => {
   const { cluster, nodes, reports, isNotReady, cleared, run } = await prepare({ nodes: 3, joining: 1 });

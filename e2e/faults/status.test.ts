@@ -4,7 +4,7 @@ import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { damageState } from '../cluster/damage.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { limitFiles } from '../nemesis/file-limit.ts';
 import type { FaultKind, StoreFault } from '../nemesis/profile.ts';
 

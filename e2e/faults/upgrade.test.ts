@@ -9,7 +9,7 @@ import { type Build, PRE_RELEASE, RELEASES, buildOfCommit, hasCommit, nextLevelB
 import { RealCluster } from '../cluster/cluster.ts';
 import { Load } from '../cluster/load.ts';
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 /** `CONFMAN_UPGRADE_FROM` names other commits to start from. */
 const FROM: readonly string[] = process.env['CONFMAN_UPGRADE_FROM']?.split(',') ?? [PRE_RELEASE, ...Object.values(RELEASES)];

@@ -9,7 +9,7 @@ import { hasPostgres, PostgresServer } from '../../server/external-log/testing/p
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 const KEYS = Array.from({ length: 30 }, (_, at) => `k${at}`);
 const env = { CONFMAN_WEBHOOK_ALLOW: '127.0.0.1' };

@@ -6,7 +6,7 @@ import { createParser } from 'eventsource-parser';
 import type { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import type { SeededRandom } from '../cluster/seeded-random.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { type Recorder, type WatchFilter, type Watched, keyName } from './recorder.ts';
 
 /** Range of the time after which the consumer ends a stream. It is short, so that consumers continue often. */

@@ -9,7 +9,7 @@ import { contentsAtOneIndex } from '../cluster/content.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { SeededRandom } from '../cluster/seeded-random.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 /**
  * `remembered`: the nodes keep running, and have what the standby lacks. `forgotten`: all nodes die with the primary, and only their states

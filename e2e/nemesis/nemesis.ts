@@ -5,7 +5,7 @@ import type { RealCluster } from '../cluster/cluster.ts';
 import { damageLog, damageState, hasLog, tearTail } from '../cluster/damage.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { SeededRandom } from '../cluster/seeded-random.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { limitFiles } from './file-limit.ts';
 import { add, remove, voting } from './member-faults.ts';
 import { type FaultKind, isStoreFault, type Profile, type StoreFault } from './profile.ts';

@@ -10,7 +10,7 @@ import { PostgresPair } from '../../server/external-log/testing/postgres-pair.ts
 import type { StandbyStore } from '../../server/external-log/testing/standby-store.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { collectEvidence, leftovers, unexpectedEnds } from './collect-evidence.ts';
 import { type Evidence, type Finding, checkEvidence } from './checker.ts';
 import { type Fault, Nemesis } from './nemesis.ts';

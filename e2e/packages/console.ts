@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { paths } from '../../components/shell/paths.ts';
 import { rawRequest } from '../cluster/http.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 /** Address of each page, with a text that only this page shows if the namespace contains the entry. */
 export function consolePages(

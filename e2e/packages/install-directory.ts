@@ -19,7 +19,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
-import { freeClusterPort } from '../cluster/ports.ts';
+import { freeClusterPort } from '../../testing/harness/ports.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 /** Folder with the headers of Node.js, if npm is configured to use one. Otherwise npm downloads the headers to compile packages. */

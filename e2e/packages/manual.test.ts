@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { freeClusterPort } from '../cluster/ports.ts';
+import { freeClusterPort } from '../../testing/harness/ports.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const VERSION = /(?<=[Vv]ersion:? )\d+:\d+/g;

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { RealCluster } from '../cluster/cluster.ts';
 import { rawRequest } from '../cluster/http.ts';
-import { freePorts } from '../cluster/ports.ts';
-import { until } from '../cluster/until.ts';
+import { freePorts } from '../../testing/harness/ports.ts';
+import { until } from '../../testing/harness/until.ts';
 import { Fleet } from './fleet.ts';
 
 let cluster: RealCluster;

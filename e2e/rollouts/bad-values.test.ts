@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { RealCluster } from '../cluster/cluster.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { Deployment, HTTP_PROBE, trigger } from './deployment.ts';
 import { Fleet } from './fleet.ts';
 import { Pod } from './pod.ts';

@@ -6,7 +6,7 @@ import { TestIssuer } from '../../server/auth/testing/test-issuer.ts';
 import { TestAuthority } from '../../server/peers/testing/certificates.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { Fleet } from './fleet.ts';
 
 /** The program of `run` restarts for the candidate and for one write, but not for the credentials. */

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { RealCluster } from '../cluster/cluster.ts';
-import { until } from '../cluster/until.ts';
-import { freePorts } from '../cluster/ports.ts';
+import { until } from '../../testing/harness/until.ts';
+import { freePorts } from '../../testing/harness/ports.ts';
 import { Fleet } from './fleet.ts';
 import { get } from './pod.ts';
 

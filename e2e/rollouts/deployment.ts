@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import type { Rollout } from '../../lib/contract/schemas/rollouts.ts';
 import { must } from '../../lib/kernel/assert.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
-import { freePorts } from '../cluster/ports.ts';
-import { until } from '../cluster/until.ts';
+import { freePorts } from '../../testing/harness/ports.ts';
+import { until } from '../../testing/harness/until.ts';
 import { CLI, Fleet } from './fleet.ts';
 import { get, Pod } from './pod.ts';
 

@@ -7,7 +7,7 @@ import type { Snapshot } from '../../lib/client/view/state.ts';
 import { PostgresPair } from '../../server/external-log/testing/postgres-pair.ts';
 import type { CliEnding } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { SHARED } from '../nemesis/workload.ts';
 import { runSeed } from '../nemesis/run.ts';
 import { Fleet } from './fleet.ts';

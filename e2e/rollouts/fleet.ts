@@ -8,7 +8,7 @@ import type { RolloutAction } from '../../lib/contract/rollouts.ts';
 import type { Rollout, RolloutPlan } from '../../lib/contract/schemas/rollouts.ts';
 import { type CliEnding, confman } from '../cluster/cli.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 export const CLI = join(import.meta.dirname, '..', '..', 'dist', 'cli.mjs');
 /** Prints its value and crashes with `bad`. Otherwise it runs until its input ends, so it cannot outlive the test. */

@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { RealCluster } from '../cluster/cluster.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { Deployment, HTTP_PROBE, setFault } from './deployment.ts';
 import { Fleet } from './fleet.ts';
 import { mostAtOnce, sendRequests } from './outages.ts';

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, test } from 'vitest';
 import { must } from '../../lib/kernel/assert.ts';
 import { shellWord } from '../../server/cli/commands/applications/render/shell-word.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import { Deployment, HTTP_PROBE, setFault, trigger } from './deployment.ts';
 import { CLI, Fleet } from './fleet.ts';
 import { mostAtOnce } from './outages.ts';

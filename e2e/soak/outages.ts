@@ -3,7 +3,7 @@ import { EtcdMembers } from '../../server/external-log/testing/etcd-members.ts';
 import { PostgresPair, STANDBY } from '../../server/external-log/testing/postgres-pair.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 
 export interface Stage {
   readonly cluster: RealCluster;

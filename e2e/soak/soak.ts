@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { RealCluster } from '../cluster/cluster.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import type { Subject } from './outages.ts';
 import { heapMiBOf, levels, socketsOf, type Usage } from './usage.ts';
 

@@ -3,7 +3,7 @@ import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { Entry, Role } from '../../lib/contract/model.ts';
 import { historiesOf } from '../../lib/contract/token.ts';
 import { encodeTokenCookie, tokenCookieName } from '../../components/shell/reads/token-cookie.ts';
-import { until } from '../cluster/until.ts';
+import { until } from '../../testing/harness/until.ts';
 import type { ConsoleCluster } from './cluster.ts';
 
 /** What tests do behind the screen: set up, and look after. Speaks to the API with the admin key. */

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { clearTimeout, setTimeout as startTimer } from 'node:timers';
 import { setTimeout } from 'node:timers/promises';
-import { freeClusterPort } from '../cluster/ports.ts';
+import { freeClusterPort } from '../../testing/harness/ports.ts';
 
 export interface ClusterNode {
   readonly id: string;

@@ -6,7 +6,7 @@ import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { freePorts } from '../../e2e/cluster/ports.ts';
+import { freePorts } from '../../testing/harness/ports.ts';
 import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import { undiciFetch } from '../../lib/client/node/undici-fetch.ts';
 import type { NodeSettings } from '../libraries/config/node-settings.ts';

@@ -322,6 +322,12 @@ export const MODULES: readonly Module[] = [
     ],
     instead: 'The agent has no engine and no state: it reads through lib/client.',
   },
+  {
+    path: 'testing/harness',
+    holds: 'what tests and benchmarks share: launchers, free ports, waiting for a condition',
+    mayImport: ['scripts'],
+    instead: 'The harness runs programs from outside: take what it needs as an argument.',
+  },
   { path: 'testing/sim', holds: 'whole clusters on virtual time, from a seed, and their checkers', mayImport: 'anything', instead: '' },
   {
     path: 'testing/architecture',

@@ -3,7 +3,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { routeTable } from '../../../server/features/route-table.ts';
 import { WebhookReceiver } from '../../../server/features/webhooks/testing/webhook-receiver.ts';
 import type { NodeProcess } from '../../cluster/node-process.ts';
-import { until } from '../../cluster/until.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { EncryptionFixture, LATEST, OLD_KEY } from '../../encryption/fixture.ts';
 import { type LogKind, POSTGRES, RAFT } from '../../encryption/logs.ts';
 import { Fleet } from '../../rollouts/fleet.ts';

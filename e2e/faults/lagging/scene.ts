@@ -6,7 +6,7 @@ import type { RealCluster } from '../../cluster/cluster.ts';
 import { type RawAnswer, rawRequest } from '../../cluster/http.ts';
 import type { NodeProcess } from '../../cluster/node-process.ts';
 import { movesEnd } from '../../cluster/registry.ts';
-import { until } from '../../cluster/until.ts';
+import { until } from '../../../testing/harness/until.ts';
 
 export const PASSWORD = 'a long and unusual phrase';
 

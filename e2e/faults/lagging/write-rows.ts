@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { joinKey, recoveryProof } from '../../../server/auth/join-proof.ts';
 import { idOfKey } from '../../../server/libraries/encryption/keyring.ts';
-import { freePorts } from '../../cluster/ports.ts';
+import { freePorts } from '../../../testing/harness/ports.ts';
 import { OLD_KEY } from '../../encryption/fixture.ts';
 import { PASSWORD, type RouteCall, type Row, type Scene } from './scene.ts';
 

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { type NodeClient, createNodeClient } from '../../../lib/client/node/create-node-client.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
-import { until } from '../../cluster/until.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { DEPLOY } from '../manifests.ts';
 
 const HOST = 'confman.default.svc';

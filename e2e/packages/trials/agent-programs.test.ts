@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { agentExamplesOf } from '../../../components/entries/clients/agent-examples.ts';
 import { must } from '../../../lib/kernel/assert.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
-import { until } from '../../cluster/until.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { Fleet } from '../../rollouts/fleet.ts';
 import { programOf } from '../programs.ts';
 

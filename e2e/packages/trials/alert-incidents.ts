@@ -9,7 +9,7 @@ import type { Nodes } from '../../cluster/advice.ts';
 import type { RealCluster } from '../../cluster/cluster.ts';
 import { damageState } from '../../cluster/damage.ts';
 import type { NodeProcess } from '../../cluster/node-process.ts';
-import { until } from '../../cluster/until.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { Fleet } from '../../rollouts/fleet.ts';
 import {
   ageingNode,

@@ -9,7 +9,7 @@ import type { Nodes } from '../../cluster/advice.ts';
 import { confman } from '../../cluster/cli.ts';
 import { RealCluster, type RealClusterOptions } from '../../cluster/cluster.ts';
 import type { NodeProcess } from '../../cluster/node-process.ts';
-import { until } from '../../cluster/until.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { mountVolume } from '../../cluster/volume.ts';
 import { Prometheus } from './prometheus.ts';
 

@@ -10,8 +10,8 @@ import { join } from 'node:path';
 import { condaForge, ensureTool, type Tool } from '../../../scripts/tools.mjs';
 import { stopProcess } from '../../../server/external-log/testing/stop-process.ts';
 import { EtcdServer, hasEtcd } from '../../../server/external-log/testing/etcd-server.ts';
-import { freePorts } from '../../cluster/ports.ts';
-import { until } from '../../cluster/until.ts';
+import { freePorts } from '../../../testing/harness/ports.ts';
+import { until } from '../../../testing/harness/until.ts';
 
 const SERVER: Tool = {
   name: 'kubernetes-server',

@@ -9,9 +9,9 @@ import { chownSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { freePorts } from '../../cluster/ports.ts';
+import { freePorts } from '../../../testing/harness/ports.ts';
 import { rawRequest } from '../../cluster/http.ts';
-import { until } from '../../cluster/until.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { Console } from '../console.ts';
 import { makeBase, must } from './base-image.ts';
 

@@ -7,7 +7,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { until } from '../../cluster/until.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { DEPLOY, podProcess } from '../manifests.ts';
 import manifest from '../../../package.json' with { type: 'json' };
 import { ControlPlane, hasKubernetes } from './control-plane.ts';

@@ -8,8 +8,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { ensureStores } from '../../../scripts/stores.mjs';
 import { confman } from '../../cluster/cli.ts';
 import { NodeProcess } from '../../cluster/node-process.ts';
-import { freePorts } from '../../cluster/ports.ts';
-import { until } from '../../cluster/until.ts';
+import { freePorts } from '../../../testing/harness/ports.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { DEPLOY, documents } from '../manifests.ts';
 
 interface Container extends Readonly<Record<'startupProbe' | 'readinessProbe', { readonly httpGet: { readonly path: string } }>> {

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { until } from '../../cluster/until.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { CHART, DEPLOY, restoreCommands } from '../manifests.ts';
 import { helmProgram } from '../programs.ts';
 import { ControlPlane, hasKubernetes, kubectlProgram } from './control-plane.ts';

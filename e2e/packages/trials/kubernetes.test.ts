@@ -9,8 +9,8 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type NodeClient, createNodeClient } from '../../../lib/client/node/create-node-client.ts';
-import { freePorts } from '../../cluster/ports.ts';
-import { until } from '../../cluster/until.ts';
+import { freePorts } from '../../../testing/harness/ports.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { DEPLOY, documents, podProcess, type PodSpec, processOf, restoreCommands } from '../manifests.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');

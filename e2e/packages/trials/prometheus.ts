@@ -7,8 +7,8 @@ import { parse } from 'yaml';
 import { stopProcess } from '../../../server/external-log/testing/stop-process.ts';
 import type { RealCluster } from '../../cluster/cluster.ts';
 import { rawRequest } from '../../cluster/http.ts';
-import { freePorts } from '../../cluster/ports.ts';
-import { until } from '../../cluster/until.ts';
+import { freePorts } from '../../../testing/harness/ports.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { DEPLOY } from '../manifests.ts';
 import { programOf } from '../programs.ts';
 

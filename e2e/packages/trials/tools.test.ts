@@ -10,8 +10,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stopProcess } from '../../../server/external-log/testing/stop-process.ts';
 import { confman } from '../../cluster/cli.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
-import { freePorts } from '../../cluster/ports.ts';
-import { until } from '../../cluster/until.ts';
+import { freePorts } from '../../../testing/harness/ports.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { DEPLOY } from '../manifests.ts';
 import { programOf } from '../programs.ts';
 

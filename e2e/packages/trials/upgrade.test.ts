@@ -11,7 +11,7 @@ import { makePackages } from '../../../scripts/package.mjs';
 import { expectAllWritten } from '../../cluster/convergence.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
 import { Load } from '../../cluster/load.ts';
-import { until } from '../../cluster/until.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { InstallDirectory } from '../install-directory.ts';
 
 /** The newest commit that has changed the program, and not only its tests. */

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { freePorts } from '../../../e2e/cluster/ports.ts';
-import { until } from '../../../e2e/cluster/until.ts';
+import { freePorts } from '../../../testing/harness/ports.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { encodeRecord } from '../record.ts';
 import { STORE_PASSWORD } from '../testing/credentials.ts';
 import { EtcdServer, hasEtcd } from '../testing/etcd-server.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { until } from '../../../e2e/cluster/until.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { ensureTool } from '../../../scripts/tools.mjs';
 import { encodeRecord } from '../record.ts';
 import { STORE_PASSWORD } from '../testing/credentials.ts';

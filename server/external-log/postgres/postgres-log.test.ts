@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { until } from '../../../e2e/cluster/until.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { encodeRecord } from '../record.ts';
 import { STORE_PASSWORD } from '../testing/credentials.ts';
 import { logSuite } from '../testing/log-suite.ts';

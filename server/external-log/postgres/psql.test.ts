@@ -4,8 +4,8 @@ import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { freePorts } from '../../../e2e/cluster/ports.ts';
-import { until } from '../../../e2e/cluster/until.ts';
+import { freePorts } from '../../../testing/harness/ports.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { POSTGRES } from '../../../scripts/stores.mjs';
 import { programsOf } from '../../../scripts/tools.mjs';
 import { parseLogUrls } from '../../libraries/config/log-urls.ts';

@@ -1,4 +1,4 @@
-import { until } from '../../../e2e/cluster/until.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { createLog } from '../../main/offline/create-log.ts';
 import { STORE_PASSWORD } from './credentials.ts';
 import { EtcdServer } from './etcd-server.ts';

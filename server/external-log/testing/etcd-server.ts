@@ -7,7 +7,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts } from '../../../e2e/cluster/ports.ts';
+import { freePorts } from '../../../testing/harness/ports.ts';
 import { ETCD } from '../../../scripts/stores.mjs';
 import { programsOf } from '../../../scripts/tools.mjs';
 import { GrpcEndpoint } from '../etcd/grpc.ts';

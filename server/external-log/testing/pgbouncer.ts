@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts } from '../../../e2e/cluster/ports.ts';
+import { freePorts } from '../../../testing/harness/ports.ts';
 import { debian, onPath, type Tool } from '../../../scripts/tools.mjs';
 import { STORE_PASSWORD } from './credentials.ts';
 import { stopProcess } from './stop-process.ts';

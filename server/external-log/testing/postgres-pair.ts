@@ -1,5 +1,5 @@
 import { createLog } from '../../main/offline/create-log.ts';
-import { until } from '../../../e2e/cluster/until.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { PostgresServer } from './postgres-server.ts';
 import type { StandbyStore } from './standby-store.ts';
 

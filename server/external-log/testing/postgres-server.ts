@@ -7,7 +7,7 @@ import { appendFileSync, chownSync, existsSync, mkdtempSync, readFileSync, rmSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { freePorts } from '../../../e2e/cluster/ports.ts';
+import { freePorts } from '../../../testing/harness/ports.ts';
 import { POSTGRES } from '../../../scripts/stores.mjs';
 import { programsOf } from '../../../scripts/tools.mjs';
 import { STORE_PASSWORD, writeCertificates } from './credentials.ts';

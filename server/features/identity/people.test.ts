@@ -1,6 +1,6 @@
 /** Tests people who sign in at a real provider on one node, and continue on another. */
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { freePorts } from '../../../e2e/cluster/ports.ts';
+import { freePorts } from '../../../testing/harness/ports.ts';
 import { ProviderProcess, TestBrowser } from '../../auth/testing/provider-process.ts';
 import { SYSTEM_SOURCES } from '../../services/settings.ts';
 import { type TestApis, startTestApis } from '../testing/test-api.ts';

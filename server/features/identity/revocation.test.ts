@@ -1,6 +1,6 @@
 /** Every kind of credential, withdrawn in every way that applies to it, stops working on every channel. */
 import { expect, test } from 'vitest';
-import { until } from '../../../e2e/cluster/until.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { subjectId } from '../../auth/subject-id.ts';
 import { IdentityFixture, type Credential, HOUR_MS, bearer } from './testing/identity-fixture.ts';
 import { EventReader } from '../../http/testing/sse.ts';

@@ -1,6 +1,6 @@
 /** Refused reveals are audited, within limits, and webhooks can report both outcomes. */
 import { expect, test } from 'vitest';
-import { until } from '../../../e2e/cluster/until.ts';
+import { until } from '../../../testing/harness/until.ts';
 import type { AuditEvent } from '../../../lib/contract/model.ts';
 import { entry } from '../shards/testing/shards-fixture.ts';
 import { expectProblem } from '../../http/testing/suite-api.ts';

@@ -1,6 +1,6 @@
 /** How webhooks treat their receivers: batches, Slack's rate limit, `Retry-After` and 410. */
 import { expect, test, vi } from 'vitest';
-import { until } from '../../../e2e/cluster/until.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { Lookups } from '../../services/outbound/lookups.ts';
 import { entry } from '../shards/testing/shards-fixture.ts';
 import { expectProblem } from '../../http/testing/suite-api.ts';

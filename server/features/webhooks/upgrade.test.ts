@@ -1,6 +1,6 @@
 /** During a rolling upgrade, what older nodes would not understand is refused or held back. */
 import { expect, onTestFinished, test } from 'vitest';
-import { until } from '../../../e2e/cluster/until.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { idOfKey } from '../../libraries/encryption/keyring.ts';
 import { EncryptionFixture, OLD_KEY } from '../encryption/testing/encryption-fixture.ts';
 import { entry, ShardsFixture } from '../shards/testing/shards-fixture.ts';

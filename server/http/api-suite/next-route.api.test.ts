@@ -2,7 +2,7 @@
 import { afterAll, beforeAll } from 'vitest';
 import { RealCluster } from '../../../e2e/cluster/cluster.ts';
 import type { NodeProcess } from '../../../e2e/cluster/node-process.ts';
-import { until } from '../../../e2e/cluster/until.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { runApiSuite } from './run-api-suite.ts';
 
 let cluster: RealCluster;

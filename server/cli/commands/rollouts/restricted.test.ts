@@ -1,6 +1,6 @@
 /** An editor without the reveal permission may replace a restricted value, so no command that does so may read it back. */
 import { afterAll, expect, test } from 'vitest';
-import { until } from '../../../../e2e/cluster/until.ts';
+import { until } from '../../../../testing/harness/until.ts';
 import { type RolloutFixture, rolloutFixture } from '../../../features/rollouts/testing/rollout-fixture.ts';
 import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
 

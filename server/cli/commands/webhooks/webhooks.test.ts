@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { until } from '../../../../e2e/cluster/until.ts';
+import { until } from '../../../../testing/harness/until.ts';
 import { WebhookReceiver } from '../../../features/webhooks/testing/webhook-receiver.ts';
 import { CliFixture } from '../../testing/cli-fixture.ts';
 

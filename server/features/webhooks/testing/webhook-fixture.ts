@@ -1,6 +1,6 @@
 /** A cluster in memory that delivers webhooks to loopback, with clocks that tests can advance. */
 import { expect, onTestFinished } from 'vitest';
-import { until } from '../../../../e2e/cluster/until.ts';
+import { until } from '../../../../testing/harness/until.ts';
 import type { PutWebhookRequest, Webhook } from '../../../../lib/contract/schemas/webhooks.ts';
 import { SYSTEM_SOURCES } from '../../../services/settings.ts';
 import { entry, shardsFixture } from '../../shards/testing/shards-fixture.ts';

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { freeClusterPort } from '../../../../../e2e/cluster/ports.ts';
+import { freeClusterPort } from '../../../../../testing/harness/ports.ts';
 import { hasPostgres, PostgresServer } from '../../../../external-log/testing/postgres-server.ts';
 import { nodeProgram } from './testing/fake-node.ts';
 import { type Ended, TestWorkspace } from '../../../testing/test-io.ts';

@@ -3,7 +3,7 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSyn
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { freeClusterPort } from '../../../../../e2e/cluster/ports.ts';
+import { freeClusterPort } from '../../../../../testing/harness/ports.ts';
 import { builtPrograms } from '../../../testing/built-cli.ts';
 import { nodeProgram } from './testing/fake-node.ts';
 import { type Ended, TestWorkspace } from '../../../testing/test-io.ts';
