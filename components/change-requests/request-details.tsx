@@ -1,7 +1,7 @@
 'use client';
 
 import { type ReactElement, useState } from 'react';
-import { ReadersCount } from '../entries/clients/readers-count.tsx';
+import { ReadersCount } from '../watch/readers-count.tsx';
 import { paths } from '../shell/paths.ts';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
@@ -10,7 +10,7 @@ import { pluralize } from '../ui/format.ts';
 import { Link } from '../ui/link.tsx';
 import { Panel } from '../ui/page.tsx';
 import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
-import { useClients } from '../entries/clients/clients-link.tsx';
+import { useClients } from '../watch/clients-link.tsx';
 import { RequiredField, StepDialog } from './step-dialog.tsx';
 import { STEP_LABELS } from './strings.ts';
 import type { RequestProps } from './use-request-step.ts';

@@ -9,7 +9,7 @@ import { useHydrated } from '../ui/use-hydrated.ts';
 import type { AnswerMeta } from '../../lib/client/types.ts';
 import { useInherited } from '../inheritance/inherited.tsx';
 import { useLayers } from '../policies/environment.tsx';
-import { ClientsLink } from './clients/clients-link.tsx';
+import { ClientsLink } from '../watch/clients-link.tsx';
 
 export interface VersionLineProps {
   /** Response that the page shows. */

@@ -1,8 +1,8 @@
 'use client';
 
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import type { TransferFormat } from '../import-export/parse-import.ts';
-import { exportName, writeExport } from '../import-export/write-export.ts';
+import type { TransferFormat } from '../../import-export/parse-import.ts';
+import { exportName, writeExport } from '../../import-export/write-export.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { refreshAfterWrite } from '../review/submit.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';

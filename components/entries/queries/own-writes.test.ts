@@ -13,7 +13,7 @@ import { namespacesQuery } from '../../shell/queries/namespaces.ts';
 import { onlyNewer } from '../../shell/queries/newest.ts';
 import { showWrite } from './own-writes.ts';
 import type { Reader } from '../../shell/queries/reader.ts';
-import { searchQuery } from '../search/queries.ts';
+import { searchQuery } from './search.ts';
 
 const apis = startTestApis();
 let reader: Reader;

@@ -20,7 +20,7 @@ import { CheckField } from '../../ui/form-fields.tsx';
 import { Menu, type MenuPart } from '../../ui/menu.tsx';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { type Matrix, matrixQuery } from '../queries/matrix.ts';
-import { ClientsLink } from '../clients/clients-link.tsx';
+import { ClientsLink } from '../../watch/clients-link.tsx';
 import { RowMenu } from '../table/row-menu.tsx';
 import { useCellEditing } from '../table/use-cell-editing.tsx';
 import { VersionLine } from '../version-line.tsx';

@@ -20,7 +20,7 @@ import { ServiceMatrix, type ServiceMatrixProps } from './service-matrix.tsx';
 import { PathHeader } from '../path-header.tsx';
 import { VersionLine } from '../version-line.tsx';
 
-const ConnectDialog = lazyPart(async () => (await import('../clients/connect-dialog.tsx')).ConnectDialog);
+const ConnectDialog = lazyPart(async () => (await import('../../watch/connect-dialog.tsx')).ConnectDialog);
 
 /** Page of a path: its environments side by side or, if it has none, the services below it. */
 export function ServicePage({ service, RequestsBar }: Pick<ServiceMatrixProps, 'service' | 'RequestsBar'>): ReactElement {

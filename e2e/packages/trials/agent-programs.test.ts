@@ -6,7 +6,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { agentExamplesOf } from '../../../components/entries/clients/agent-examples.ts';
+import { agentExamplesOf } from '../../../components/watch/agent-examples.ts';
 import { must } from '../../../lib/kernel/assert.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
 import { until } from '../../../testing/harness/until.ts';

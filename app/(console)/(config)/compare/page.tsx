@@ -1,6 +1,6 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { ComparePage } from '@/components/entries/compare/compare-page.tsx';
+import { ComparePage } from '@/components/compare/compare-page.tsx';
 
 export const metadata: Metadata = { title: 'Compare' };
 

@@ -1,11 +1,11 @@
 import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { type SearchWhere, searchQuery } from '@/components/entries/search/queries.ts';
+import { type SearchWhere, searchQuery } from '@/components/entries/queries/search.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
-import { SearchPage } from '@/components/entries/search/search-page.tsx';
+import { SearchPage } from '@/components/search/search-page.tsx';
 
 interface Props {
   readonly searchParams: Promise<Record<string, string | string[] | undefined>>;

@@ -1,7 +1,7 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { namespaceOfSegments } from '@/components/shell/paths.ts';
-import { ClientsPage } from '@/components/entries/clients/clients-page.tsx';
+import { ClientsPage } from '@/components/entries/clients-page.tsx';
 import { RequestsBar } from '@/components/change-requests/requests-bar.tsx';
 
 interface Props {

@@ -6,7 +6,7 @@ import { deletedQuery } from '@/components/entries/queries/history.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
-import { DeletedPage } from '@/components/entries/history/deleted-page.tsx';
+import { DeletedPage } from '@/components/history/deleted-page.tsx';
 
 interface Props {
   readonly params: Promise<{ readonly namespace: readonly string[] }>;

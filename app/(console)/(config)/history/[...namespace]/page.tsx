@@ -8,8 +8,8 @@ import { auditQuery } from '@/components/audit/queries.ts';
 import { namespaceOfSegments } from '@/components/shell/paths.ts';
 import { changesQuery, historyQuery } from '@/components/entries/queries/history.ts';
 import { type EntryAddress, entryOfAddress } from '@/components/entries/entry-address.ts';
-import { HistoryPage } from '@/components/entries/history/entry-history-page.tsx';
-import { NamespaceHistoryPage } from '@/components/entries/history/namespace-history-page.tsx';
+import { HistoryPage } from '@/components/history/entry-history-page.tsx';
+import { NamespaceHistoryPage } from '@/components/history/namespace-history-page.tsx';
 
 export async function generateMetadata(address: EntryAddress): Promise<Metadata> {
   const whole = await namespaceAlone(address);

@@ -1,0 +1,85 @@
+'use client';
+
+import { ArrowLeftRight } from 'lucide-react';
+import type { ReactElement } from 'react';
+import { useAddress } from '../shell/navigation/use-address.ts';
+import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
+import { placesOf } from './sides.ts';
+import { EmptyState } from '../ui/empty-state.tsx';
+import { EnvironmentBadge } from '../policies/environment.tsx';
+import { Button } from '../ui/button.tsx';
+import { cx } from '../ui/cx.ts';
+import { NativeSelect } from '../ui/field.tsx';
+import { type CompareAddress, compareAddress, compareFrom } from './address.ts';
+import { Comparison } from './comparison.tsx';
+
+/** Page that compares two namespaces, and copies values from one to the other. */
+export function ComparePage(): ReactElement {
+  const { query, write } = useAddress();
+  const address = compareFrom(query);
+  const { from, to } = address;
+  const go = (part: Partial<CompareAddress>): void => {
+    const now = compareFrom(new URLSearchParams(window.location.search));
+    write(compareAddress({ ...now, ...part }));
+  };
+  return (
+    <>
+      <div className="flex flex-col gap-3 border-b px-4 py-3">
+        <div>
+          <h1 className="text-lg font-semibold">Compare</h1>
+          <p className="text-sm text-ink-soft">See what differs between two namespaces, and promote changes.</p>
+        </div>
+        <Choices from={from} to={to} onChange={go} />
+      </div>
+      {from === null || to === null || from === to ? (
+        <EmptyState title="Choose two namespaces" lead="For example staging and production of the same service." />
+      ) : (
+        <Comparison key={`${from} ${to}`} sides={placesOf(from, to)} at={null} view={address} onView={go} />
+      )}
+    </>
+  );
+}
+
+interface ChoicesProps {
+  readonly from: string | null;
+  readonly to: string | null;
+  readonly onChange: (part: Partial<CompareAddress>) => void;
+}
+
+/** Fields that select the two namespaces. */
+function Choices({ from, to, onChange }: ChoicesProps): ReactElement {
+  const names = useNamespaceNames();
+  const choice = (side: 'from' | 'to', value: string | null): ReactElement => (
+    <label className={cx('flex min-w-0 flex-1 items-center gap-2 text-sm sm:max-w-sm', side === 'from' && 'basis-full sm:basis-0')}>
+      <span className="w-10 shrink-0 text-ink-soft sm:w-auto">{side === 'from' ? 'From' : 'To'}</span>
+      <NativeSelect value={value ?? ''} onChange={(event) => onChange({ [side]: event.target.value, key: null })} className="font-mono">
+        <option value="" disabled>
+          Choose a namespace
+        </option>
+        {[...new Set([...(value === null ? [] : [value]), ...(names ?? [])])].map((name) => (
+          <option key={name} value={name}>
+            {name}
+          </option>
+        ))}
+      </NativeSelect>
+      {side === 'to' && value !== null ? <EnvironmentBadge namespace={value} className="max-sm:hidden" /> : null}
+    </label>
+  );
+  return (
+    <div className="flex flex-wrap items-center gap-2">
+      {choice('from', from)}
+      <Button
+        size="icon"
+        look="quiet"
+        className="order-1 sm:order-none"
+        disabled={from === null || to === null}
+        aria-label="Swap sides"
+        title="Swap sides"
+        onClick={() => onChange({ from: to, to: from, key: null })}
+      >
+        <ArrowLeftRight aria-hidden />
+      </Button>
+      {choice('to', to)}
+    </div>
+  );
+}

@@ -1,0 +1,200 @@
+'use client';
+
+import { type ReactElement, Suspense, useDeferredValue, useMemo, useState } from 'react';
+import { formatNumber, pluralize } from '../ui/format.ts';
+import { openReview } from '../entries/review/proposal.ts';
+import { useDebouncedAddress } from '../shell/navigation/use-debounced-address.ts';
+import { useMay } from '../shell/permissions.ts';
+import { CompareTable } from './compare-table.tsx';
+import { type ComparedRow, countStates, isDifference, isPromotable, skipReason } from '../../lib/changes/promotion.ts';
+import { type Sides, promotionOf } from './sides.ts';
+import { EmptyState } from '../ui/empty-state.tsx';
+import { Button } from '../ui/button.tsx';
+import { NativeSelect, TextInput } from '../ui/field.tsx';
+import { lazyPart } from '../ui/lazy-part.ts';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import { usePolicies } from '../policies/environment.tsx';
+import { MissingKey } from '../entries/missing-key.tsx';
+import { VersionLine } from '../entries/version-line.tsx';
+import { promoteLabel } from './strings.ts';
+import { useComparison } from './use-comparison.tsx';
+
+const VIEW_LABELS = { differences: 'Differences', all: 'All keys' } as const;
+
+const DetailDialog = lazyPart(async () => (await import('./detail-dialog.tsx')).DetailDialog);
+
+/** Filters of a comparison, and its open key. */
+export interface ComparisonView {
+  readonly filter: string;
+  /** Whether keys that are equal on both sides are shown too. */
+  readonly all: boolean;
+  /** Key whose details are open; null if there is none. */
+  readonly key: string | null;
+}
+
+export interface ComparisonProps {
+  readonly sides: Sides;
+  /** Version or time of the first side; null for its current state. */
+  readonly at: string | null;
+  readonly view: ComparisonView;
+  readonly onView: (part: Partial<ComparisonView>) => void;
+}
+
+/** Compares two sides, and can make the second one equal to the first. */
+export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactElement {
+  const { to } = sides;
+  const { rows, notices, failed, read } = useComparison(sides, at);
+  const isLinked = usePolicies().get(to)?.inherits !== undefined;
+  const writes = useMay('editor', to);
+  const [filter, setFilter] = useState(view.filter);
+  const wanted = useDeferredValue(filter.trim().toLowerCase());
+  const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set());
+  const promote = (some: readonly ComparedRow[]): void => openReview({ ...promotionOf(sides, some), onDone: () => setChosen(new Set()) });
+  useDebouncedAddress(filter.trim(), view.filter, (typed) => onView({ filter: typed }));
+
+  const shown = useMemo(
+    () => (rows ?? []).filter((row) => (view.all || row.state !== 'same') && row.key.toLowerCase().includes(wanted)),
+    [rows, view.all, wanted],
+  );
+  const times = sides.kind === 'times';
+  // An earlier state of a namespace is restored completely, unless the reader selects some keys.
+  const whole = times && chosen.size === 0;
+  const picked = useMemo(() => (rows ?? []).filter((row) => (whole || chosen.has(row.key)) && isPromotable(row)), [rows, chosen, whole]);
+  const choose = (keys: readonly string[], on: boolean): void =>
+    setChosen((before) => {
+      const next = new Set(before);
+      for (const key of keys) {
+        if (on) next.add(key);
+        else next.delete(key);
+      }
+      return next;
+    });
+
+  return (
+    <>
+      <div className="flex min-h-13 flex-wrap items-center gap-2 border-b px-4 py-2">
+        <TextInput
+          type="search"
+          value={filter}
+          onChange={(event) => setFilter(event.target.value)}
+          placeholder="Filter keys"
+          aria-label="Filter keys"
+          className="w-56 max-sm:flex-1"
+        />
+        <NativeSelect
+          aria-label="Show"
+          value={view.all ? 'all' : 'differences'}
+          onChange={(event) => onView({ all: event.target.value === 'all' })}
+          className="w-auto"
+        >
+          {(['differences', 'all'] as const).map((each) => (
+            <option key={each} value={each}>
+              {VIEW_LABELS[each]}
+            </option>
+          ))}
+        </NativeSelect>
+        {rows === null ? null : <Summary rows={rows} chosen={times ? null : chosen} />}
+        {writes ? (
+          <Button look="primary" className="ml-auto max-sm:w-full" disabled={picked.length === 0} onClick={() => promote(picked)}>
+            {times ? restoreLabel(picked.length, whole) : promoteLabel(picked.length, sides.names.to)}
+          </Button>
+        ) : (
+          <p className="ml-auto text-sm text-ink-soft">
+            {times
+              ? 'You can look back, but you do not have permission to change this namespace.'
+              : `You can compare, but you do not have permission to change ${to}.`}
+          </p>
+        )}
+      </div>
+      {notices}
+      {times && isLinked ? (
+        <p className="border-b px-4 py-1.5 text-xs text-ink-soft">
+          Only the values set here are compared and restored. Inherited ones have their history in their sources.
+        </p>
+      ) : null}
+      {rows === null ? (
+        failed ? null : (
+          <SkeletonLines lines={10} className="p-4" />
+        )
+      ) : shown.length > 0 ? (
+        <CompareTable sides={sides} rows={shown} chosen={writes ? chosen : null} onChoose={choose} onOpen={(key) => onView({ key })} />
+      ) : (
+        <EmptyState
+          title={wanted === '' ? (times ? 'Nothing has changed since' : 'Both are the same') : `No difference matches “${filter.trim()}”`}
+          lead={
+            wanted === ''
+              ? times
+                ? 'Every key has the same value and type as it had then.'
+                : 'Every key has the same value and type in both namespaces.'
+              : ''
+          }
+        >
+          {view.all ? null : <Button onClick={() => onView({ all: true })}>Show all keys</Button>}
+        </EmptyState>
+      )}
+      <OpenKey
+        sides={sides}
+        row={rows?.find(({ key }) => key === view.key)}
+        onPromote={writes ? promote : null}
+        onClose={() => onView({ key: null })}
+      />
+      {times ? null : <VersionLine read={read} namespaces={[to]} />}
+    </>
+  );
+}
+
+interface OpenKeyProps {
+  readonly sides: Sides;
+  readonly row: ComparedRow | undefined;
+  readonly onPromote: ((rows: readonly ComparedRow[]) => void) | null;
+  readonly onClose: () => void;
+}
+
+function OpenKey({ sides, row, onPromote, onClose }: OpenKeyProps): ReactElement | null {
+  if (row === undefined) return null;
+  const promote = (): void => {
+    onClose();
+    onPromote?.([row]);
+  };
+  return (
+    <Suspense>
+      <DetailDialog
+        sides={sides}
+        row={row}
+        renderMissing={(namespace) => <MissingKey namespace={namespace} entryKey={row.key} />}
+        onBring={onPromote === null || !isPromotable(row) ? null : promote}
+        onClose={onClose}
+      />
+    </Suspense>
+  );
+}
+
+function Summary({ rows, chosen }: { readonly rows: readonly ComparedRow[]; readonly chosen: ReadonlySet<string> | null }): ReactElement {
+  const secrets = rows.filter((row) => row.secret && isDifference(row) && chosen?.has(row.key) === false).length;
+  const inherited = rows.filter((row) => skipReason(row) === 'inherited' && !row.secret && chosen?.has(row.key) === false).length;
+  const { own } = countStates(rows);
+  return (
+    <output className="tnum text-xs text-ink-faint">
+      {differencesText(rows.filter(isDifference).length)}
+      {own === 0 ? null : ` · ${formatNumber(own)} environment-specific`}
+      {` · ${pluralize(rows.length, 'key', 'keys')}`}
+      {inherited === 0 ? null : (
+        <span title="Select all skips values that either side inherits.">{` · ${formatNumber(inherited)} inherited, not selected`}</span>
+      )}
+      {secrets === 0 ? null : (
+        <span
+          className="font-medium text-warn"
+          title="Select all skips secrets. Select each one that you want to promote."
+        >{` · ${pluralize(secrets, 'secret', 'secrets')} not selected`}</span>
+      )}
+    </output>
+  );
+}
+
+function restoreLabel(n: number, all: boolean): string {
+  return all ? `Restore all ${pluralize(n, 'key', 'keys')}` : `Restore ${pluralize(n, 'key', 'keys')}`;
+}
+
+function differencesText(n: number): string {
+  return n === 0 ? 'No differences' : pluralize(n, 'difference', 'differences');
+}

@@ -1,0 +1,119 @@
+'use client';
+
+import { type ReactElement, type ReactNode, useState } from 'react';
+import type { Compared } from '../../lib/changes/compare.ts';
+import { InlineDiff } from '../entries/review/edit-list.tsx';
+import { EnvironmentBadge } from '../policies/environment.tsx';
+import { MaskedDiff } from '../policies/masked-diff.tsx';
+import { DiffView } from '../ui/editor/diff-view.tsx';
+import { paths } from '../shell/paths.ts';
+import { Ago } from '../ui/time.tsx';
+import { Button, buttonStyle } from '../ui/button.tsx';
+import { Link } from '../ui/link.tsx';
+import type { ComparedRow } from '../../lib/changes/promotion.ts';
+import { TYPE_LABELS } from '../entries/strings.ts';
+import type { Sides } from './sides.ts';
+import { StateTag } from './state-tag.tsx';
+import { RestrictedTag } from '../restricted/restricted-tag.tsx';
+import { renamedHint } from './strings.ts';
+import { InfoDialog } from '../ui/info-dialog.tsx';
+
+export interface DetailDialogProps {
+  readonly sides: Sides;
+  readonly row: ComparedRow;
+  /** Explains why a namespace does not have the key. */
+  readonly renderMissing: (namespace: string) => ReactNode;
+  /** Copies only this value to the second side; null if this is not possible. */
+  readonly onBring: (() => void) | null;
+  readonly onClose: () => void;
+}
+
+/** Dialog that compares one key on both sides: what differs, and who changed it when. */
+export function DetailDialog({ sides, row, renderMissing, onBring, onClose }: DetailDialogProps): ReactElement {
+  const [shown, setShown] = useState(!row.secret);
+  const { key, left, right } = row;
+  const { from, to, names } = sides;
+  const times = sides.kind === 'times';
+  const [fromName, toName] = times ? [names.from, names.to] : [from, to];
+  const [deletes, writes] = times ? ['Delete this key', 'Restore this value'] : [`Delete in ${names.to}`, `Promote to ${names.to}`];
+  const action = onBring && (
+    <Button look={left === null ? 'danger' : 'primary'} onClick={onBring}>
+      {left === null ? deletes : writes}
+    </Button>
+  );
+  return (
+    <InfoDialog size="wide" title={key} description={<StateTag row={row} sides={sides} />} actions={action} onClose={onClose}>
+      {row.renamed === null ? null : <p className="text-sm text-ink-soft">{renamedHint(row.renamed)}</p>}
+      {left !== null && right !== null && left.type !== right.type ? (
+        <p className="text-sm">
+          Type: {TYPE_LABELS[right.type]} → {TYPE_LABELS[left.type]}
+        </p>
+      ) : null}
+      {left?.restricted === true || right?.restricted === true ? (
+        <RestrictedTag />
+      ) : shown ? (
+        <>
+          <InlineDiff before={right} after={left} />
+          <DiffView
+            before={right?.value ?? ''}
+            after={left?.value ?? ''}
+            beforeLabel={toName}
+            afterLabel={fromName}
+            type={(left ?? right)?.type ?? 'text'}
+          />
+        </>
+      ) : (
+        <>
+          {row.byFields ? <MaskedDiff namespace={to} entryKey={key} before={right} after={left} /> : null}
+          <Button onClick={() => setShown(true)}>Show the value of {key}</Button>
+        </>
+      )}
+      <div className="grid gap-3 sm:grid-cols-2">
+        <Side name={toName} namespace={to} entryKey={key} side={right} missing={renderMissing(to)} />
+        <Side name={fromName} namespace={from} entryKey={key} side={left} missing={times ? 'missing' : renderMissing(from)} />
+      </div>
+    </InfoDialog>
+  );
+}
+
+function Side({
+  name,
+  namespace,
+  entryKey,
+  side,
+  missing,
+}: {
+  readonly name: string;
+  readonly namespace: string;
+  readonly entryKey: string;
+  readonly side: Compared | null;
+  readonly missing: ReactNode;
+}): ReactElement {
+  return (
+    <section aria-label={name} className="flex flex-col gap-1 rounded-md border px-3 py-2 text-sm">
+      <span className="flex items-center gap-2 font-mono text-xs font-medium">
+        <span className="min-w-0 truncate">{name}</span>
+        <EnvironmentBadge namespace={namespace} />
+      </span>
+      {side === null ? (
+        <span className="text-ink-soft">{missing}</span>
+      ) : (
+        <>
+          <span className="text-ink-soft">
+            {side.origin === undefined ? null : `from ${side.origin} · `}changed by {side.updatedBy} <Ago time={side.updatedAt} />
+          </span>
+          <span className="flex gap-2">
+            <Link href={paths.entry(namespace, entryKey)} className={buttonStyle({ size: 'sm' })}>
+              Open key
+            </Link>
+            {side.origin === undefined ? (
+              <Link href={paths.history(namespace, entryKey)} className={buttonStyle({ size: 'sm', look: 'quiet' })}>
+                History
+              </Link>
+            ) : null}
+          </span>
+        </>
+      )}
+    </section>
+  );
+}

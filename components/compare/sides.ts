@@ -1,0 +1,88 @@
+import type { Edit } from '../../lib/changes/edit.ts';
+import { type ComparedRow, promotionEdits, skipReason } from '../../lib/changes/promotion.ts';
+import { pluralize } from '../ui/format.ts';
+import { promoteLabel } from './strings.ts';
+
+const PAST_STATE_LABELS = {
+  same: 'Same',
+  value: 'Changed since',
+  unknown: 'Written since',
+  type: 'Type changed since',
+  'only-left': 'Deleted since',
+  'only-right': 'Added since',
+  own: 'Changed since',
+} as const;
+
+const STATE_LABELS = {
+  same: 'Same',
+  value: 'Different',
+  unknown: 'Not compared',
+  type: 'Different type',
+  'only-left': (to: string) => `Missing in ${to}`,
+  'only-right': (to: string) => `Only in ${to}`,
+  own: 'Environment-specific',
+} as const;
+
+/** The two sides of a comparison. Copying selected values makes the second side equal to the first. */
+export interface Sides {
+  /** `places` compares two namespaces, and `times` compares an earlier state of a namespace with the current one. */
+  readonly kind: 'places' | 'times';
+  /** Names of the namespaces. Both are the same if two times are compared. */
+  readonly from: string;
+  readonly to: string;
+  /** Titles of the sides, such as `staging` and `prod`, or `Then` and `Now`. */
+  readonly names: { readonly from: string; readonly to: string };
+  /** Time of the first side in words; null if it is the current state. */
+  readonly moment: string | null;
+  /** Message of a change if the reader enters no reason. */
+  readonly message: string;
+}
+
+/** Compares two namespaces. Their titles are their last segments, or their whole names if the last segments are equal. */
+export function placesOf(from: string, to: string): Sides {
+  const [a = '', b = ''] = [from, to].map((name) => name.slice(name.lastIndexOf('/') + 1));
+  return {
+    kind: 'places',
+    from,
+    to,
+    names: a === b ? { from, to } : { from: a, to: b },
+    moment: null,
+    message: `Promoted from ${from}`,
+  };
+}
+
+/** @param moment time of the earlier state, in a short form and in an exact one with its time zone */
+export function timesOf(namespace: string, { short, exact }: { readonly short: string; readonly exact: string }): Sides {
+  return {
+    kind: 'times',
+    from: namespace,
+    to: namespace,
+    names: { from: 'Then', to: 'Now' },
+    moment: short,
+    message: `Restored as of ${exact}`,
+  };
+}
+
+/** Describes in words how a key differs between the sides. */
+export function stateText({ state, own }: Pick<ComparedRow, 'state' | 'own'>, { kind, names }: Sides): string {
+  const words = (kind === 'times' ? PAST_STATE_LABELS : STATE_LABELS)[own ? 'own' : state];
+  return typeof words === 'string' ? words : words(names.to);
+}
+
+/** Whether "select all" includes a row. An earlier state of a namespace is restored completely, with deletions and secrets. */
+export function isMeantByAll(row: ComparedRow, { kind }: Sides): boolean {
+  return kind === 'times' ? row.state !== 'same' : skipReason(row) === null;
+}
+
+/** Returns the change that makes the second side equal to the first in these rows. */
+export function promotionOf(
+  { from, to, names, moment, message }: Sides,
+  rows: readonly ComparedRow[],
+): { readonly title: string; readonly lead: string; readonly message: string; readonly edits: readonly Edit[] } {
+  return {
+    title: moment === null ? promoteLabel(rows.length, names.to) : `Restore ${pluralize(rows.length, 'key', 'keys')} of ${to}`,
+    lead: moment === null ? `From ${from}.` : `As of ${moment}.`,
+    message,
+    edits: promotionEdits(to, rows),
+  };
+}

@@ -1,0 +1,201 @@
+'use client';
+
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import { type ReactElement, Suspense, useMemo, useState } from 'react';
+import { Breadcrumbs } from '../entries/breadcrumbs.tsx';
+import { EntryTabs } from '../entries/entry-tabs.tsx';
+import { useAddress } from '../shell/navigation/use-address.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { ReadNotices } from '../shell/reads/read-notices.tsx';
+import { type FirstFailure, readState } from '../shell/reads/read-state.ts';
+import { useMay } from '../shell/permissions.ts';
+import { useLoadMore } from '../shell/queries/use-load-more.ts';
+import { EmptyState } from '../ui/empty-state.tsx';
+import { Comparison, type Side } from './revision-comparison.tsx';
+import { EarlierHistory } from './earlier-history.tsx';
+import { type Pair, pairFrom, planRestore, sourceOf } from './restore-plan.ts';
+import { RevisionHeading, Timeline } from './timeline.tsx';
+import { paths } from '../shell/paths.ts';
+import { Notice } from '../ui/notice.tsx';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import type { Revision } from '../../lib/contract/model.ts';
+import { auditQuery, revisionQuery } from '../audit/queries.ts';
+import { historyQuery } from '../entries/queries/history.ts';
+import { Restore } from './restore-dialog.tsx';
+import { VersionLine } from '../entries/version-line.tsx';
+import { isConfmanError } from '../../lib/client/errors.ts';
+import { lazyPart } from '../ui/lazy-part.ts';
+
+const PurgeDialog = lazyPart(async () => (await import('./purge-dialog.tsx')).PurgeDialog);
+
+export interface HistoryPageProps {
+  readonly namespace: string;
+  readonly entryKey: string;
+  readonly failure: FirstFailure | null;
+}
+
+/** Page with all existing revisions of a key: who has changed what, when and why. Any two of them can be compared, and any one restored. */
+export function HistoryPage({ namespace, entryKey, failure }: HistoryPageProps): ReactElement {
+  const { reader } = useConsole();
+  const options = historyQuery(reader, namespace, entryKey);
+  const list = useInfiniteQuery(options);
+  const more = useLoadMore(list, options.queryKey);
+  const revisions = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
+  const state = readState(list, failure);
+  const [newest] = revisions;
+  const read = list.data?.pages[0]?.meta;
+  return (
+    <>
+      <Breadcrumbs namespace={namespace}>
+        <div className="flex flex-wrap items-center gap-x-3 gap-y-1">
+          <h1 className="min-w-0 font-mono text-base font-semibold break-words">{entryKey}</h1>
+        </div>
+        <EntryTabs namespace={namespace} entryKey={entryKey} current="history" />
+      </Breadcrumbs>
+      {newest !== undefined ? (
+        <History
+          namespace={namespace}
+          entryKey={entryKey}
+          revisions={revisions}
+          newest={newest}
+          oldestKept={list.data?.pages.at(-1)?.data.oldestKept ?? null}
+          notices={<ReadNotices state={state} queryKey={options.queryKey} data={list.data} />}
+          onOlder={more.load}
+          loading={more.isLoading}
+        />
+      ) : state.failure?.code === 'entry-not-found' ? (
+        <EmptyState title="This key has never existed" lead={`${namespace} has never had a key ${entryKey}.`} />
+      ) : (
+        <div className="flex min-h-0 flex-1 flex-col gap-3 px-4 py-3 sm:py-4">
+          <ReadNotices state={state} queryKey={options.queryKey} data={undefined} />
+          {state.failure === null ? <SkeletonLines lines={8} /> : null}
+        </div>
+      )}
+      <VersionLine read={read} namespaces={[namespace]} />
+    </>
+  );
+}
+
+interface HistoryProps {
+  readonly namespace: string;
+  readonly entryKey: string;
+  readonly revisions: readonly Revision[];
+  readonly newest: Revision;
+  readonly oldestKept: number | null;
+  readonly notices: ReactElement | null;
+  readonly onOlder: (() => void) | null;
+  readonly loading: boolean;
+}
+
+function History({ namespace, entryKey, revisions, newest, oldestKept, notices, onOlder, loading }: HistoryProps): ReactElement {
+  const pairOf = (address: Pick<URLSearchParams, 'get'>): Pair =>
+    pairFrom({ from: address.get('from'), to: address.get('to') }, newest.revision, oldestKept);
+  const { query, write } = useAddress();
+  const pair = pairOf(query);
+  const before = useSide(namespace, entryKey, pair.from, revisions);
+  const after = useSide(namespace, entryKey, pair.to, revisions);
+  const sources = useSources(namespace, entryKey, newest.version);
+  const [restoring, setRestoring] = useState(false);
+  const [purging, setPurging] = useState<number | null>(null);
+  const administers = useMay('admin', namespace);
+
+  const chosen = after.kind === 'revision' ? after.revision : null;
+  const plan = chosen === null ? null : planRestore(newest, chosen);
+  const writes = useMay('editor', namespace);
+  const restorable = writes && plan !== null && (newest.deleted || pair.to !== newest.revision);
+
+  const show = (change: Partial<Pair>): void => {
+    // The address is read here because it may already contain a selection that is not rendered yet.
+    const now = pairOf(new URLSearchParams(window.location.search));
+    write(paths.history(namespace, entryKey, { ...now, ...change }));
+  };
+  const selected = revisions.find(({ revision }) => revision === pair.to);
+  const hrefOf = (revision: number): string => paths.history(namespace, entryKey, { to: revision });
+
+  return (
+    <div className="scroll-thin flex min-h-0 flex-1 flex-col overflow-auto bg-ground lg:flex-row lg:overflow-hidden">
+      <section
+        aria-label="Revisions"
+        className="scroll-thin shrink-0 border-b bg-surface max-lg:max-h-36 max-lg:overflow-auto lg:w-88 lg:overflow-auto lg:border-r lg:border-b-0"
+      >
+        <Timeline
+          revisions={revisions}
+          newest={newest.revision}
+          pair={pair}
+          hrefOf={hrefOf}
+          onChoose={(revision) => write(hrefOf(revision))}
+          onOlder={onOlder}
+          loading={loading}
+          oldestKept={oldestKept}
+        />
+        <EarlierHistory namespace={namespace} entryKey={entryKey} messages={revisions.map(({ message }) => message)} />
+      </section>
+      <div className="scroll-thin flex min-w-0 flex-1 flex-col gap-3 px-4 py-3 sm:py-4 lg:overflow-auto">
+        {notices}
+        {selected && <RevisionHeading revision={selected} source={sources.get(selected.version)} />}
+        {newest.deleted ? (
+          <Notice look="info" title={`This key was deleted by ${newest.author}`}>
+            {writes ? 'To bring the key back, choose a revision and restore it.' : null}
+          </Notice>
+        ) : null}
+        {writes ? null : <Notice look="info" title="As a viewer, you can compare revisions but not restore them." />}
+        <Comparison
+          pair={pair}
+          before={before}
+          after={after}
+          choices={revisions.map(({ revision }) => revision)}
+          onPair={show}
+          onPurge={administers && chosen?.deleted === false ? () => setPurging(chosen.revision) : null}
+          onRestore={restorable ? () => setRestoring(true) : null}
+        />
+      </div>
+      {purging === null ? null : (
+        <Suspense>
+          <PurgeDialog newest={newest} revision={purging} onClose={() => setPurging(null)} />
+        </Suspense>
+      )}
+      {restoring && chosen !== null ? (
+        <Restore
+          newest={newest}
+          chosen={chosen}
+          onClose={() => setRestoring(false)}
+          onRestored={() => write(paths.history(namespace, entryKey))}
+        />
+      ) : null}
+    </div>
+  );
+}
+
+/** Returns one side of the comparison, from the loaded list if it contains the revision, and otherwise with a separate request. */
+function useSide(namespace: string, key: string, revision: number, loaded: readonly Revision[]): Side {
+  const { reader } = useConsole();
+  const known = loaded.find((each) => each.revision === revision);
+  const query = useQuery({ ...revisionQuery(reader, namespace, key, revision), enabled: revision > 0 && known === undefined });
+  if (revision === 0) return { kind: 'nothing' };
+  const found = known ?? query.data?.data;
+  if (found?.purged === true || isConfmanError(query.error, 'revision-purged')) return { kind: 'purged' };
+  if (found !== undefined) return { kind: 'revision', revision: found };
+  return query.error === null ? { kind: 'loading' } : { kind: 'gone' };
+}
+
+/** Returns the program that has written each version. The audit knows it for as many changes as fit on one of its pages. */
+function useSources(namespace: string, key: string, newest: string): ReadonlyMap<string, ReturnType<typeof sourceOf>> {
+  const { reader } = useConsole();
+  const { data, isFetching, refetch } = useInfiniteQuery(auditQuery(reader, { namespace, key }));
+  const [askedFor, setAskedFor] = useState(newest);
+  if (askedFor !== newest && !isFetching) {
+    setAskedFor(newest);
+    void refetch();
+  }
+  return useMemo(
+    () =>
+      new Map(
+        data?.pages.flatMap((page) =>
+          page.data.items
+            .filter((event) => event.namespace === namespace)
+            .map((event): [string, ReturnType<typeof sourceOf>] => [event.version, sourceOf(event.requestId)]),
+        ),
+      ),
+    [data, namespace],
+  );
+}

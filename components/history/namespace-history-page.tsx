@@ -1,0 +1,111 @@
+'use client';
+
+import { useInfiniteQuery } from '@tanstack/react-query';
+import { type ReactElement, useMemo } from 'react';
+import { useAddress } from '../shell/navigation/use-address.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { ReadNotices } from '../shell/reads/read-notices.tsx';
+import { type FirstFailure, readState } from '../shell/reads/read-state.ts';
+import { useLoadMore } from '../shell/queries/use-load-more.ts';
+import { fromFieldTime, toFieldTime } from '../audit/describe.ts';
+import { timesOf } from '../compare/sides.ts';
+import { useOrigins } from './change-origin.tsx';
+import { ChangesList } from './changes-list.tsx';
+import { changesOf } from './changes.ts';
+import { EarlierHistory } from './earlier-history.tsx';
+import { paths } from '../shell/paths.ts';
+import { useMomentText, useZoneChoice } from '../ui/time.tsx';
+import { TextInput } from '../ui/field.tsx';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import { changesQuery } from '../entries/queries/history.ts';
+import { PathHeader } from '../entries/path-header.tsx';
+import { VersionLine } from '../entries/version-line.tsx';
+import { Comparison } from '../compare/comparison.tsx';
+import { ChangeView } from './change-view.tsx';
+import { type PastAddress, pastAddress, pastFrom } from './past-address.ts';
+
+export interface NamespaceHistoryPageProps {
+  readonly namespace: string;
+  readonly failure: FirstFailure | null;
+}
+
+/** Page with the history of a namespace. It shows what has changed, and the state at any time, which can be restored. */
+export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPageProps): ReactElement {
+  const { reader } = useConsole();
+  const { choice } = useZoneChoice();
+  const momentText = useMomentText();
+  const options = changesQuery(reader, namespace);
+  const list = useInfiniteQuery(options);
+  const more = useLoadMore(list, options.queryKey);
+  const events = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
+  const changes = useMemo(() => changesOf(events.filter(({ action }) => /^(?:config|namespace)\./.test(action))), [events]);
+  const originOf = useOrigins(namespace, events);
+  const state = readState(list, failure);
+  const read = list.data?.pages[0]?.meta;
+  const { query, write } = useAddress();
+  const view = pastFrom(query);
+  const { at } = view;
+  const go = (part: Partial<PastAddress>): void => {
+    const now = pastFrom(new URLSearchParams(window.location.search));
+    write(pastAddress(namespace, { ...now, ...part }));
+  };
+  const selected = at ?? query.get('change') ?? changes[0]?.version ?? null;
+  // A version is described by its time if the list contains it.
+  const time = changes.find(({ version }) => version === at)?.first.time ?? at;
+  return (
+    <>
+      <PathHeader path={namespace} current="History" />
+      <div className="flex min-h-0 flex-1 flex-col lg:flex-row">
+        <section
+          aria-label="Changes"
+          className="scroll-thin shrink-0 overflow-auto border-b max-lg:max-h-44 lg:w-88 lg:border-r lg:border-b-0"
+        >
+          <label className="flex flex-wrap items-center gap-2 border-b px-4 py-2 text-sm">
+            <span className="text-ink-soft">As it was on</span>
+            <TextInput
+              type="datetime-local"
+              step={1}
+              value={toFieldTime(time !== null && !Number.isNaN(Date.parse(time)) ? time : undefined, choice === 'utc')}
+              onChange={(event) => go({ at: fromFieldTime(event.target.value, choice === 'utc') ?? null, key: null })}
+              className="w-auto!"
+            />
+          </label>
+          <ReadNotices state={state} queryKey={options.queryKey} data={list.data} className="p-3" />
+          {list.data === undefined ? (
+            state.failure === null ? (
+              <SkeletonLines lines={8} className="p-4" />
+            ) : null
+          ) : (
+            <ChangesList
+              changes={changes}
+              chosen={selected}
+              hrefOf={(version) => paths.change(namespace, version)}
+              onChoose={(version) => write(paths.change(namespace, version))}
+              onOlder={more.load}
+              loading={more.isLoading}
+            />
+          )}
+          <EarlierHistory namespace={namespace} messages={changes.map(({ first }) => first.message)} />
+        </section>
+        <div className="flex min-h-0 min-w-0 flex-1 flex-col">
+          {at === null ? (
+            selected === null ? null : (
+              <ChangeView
+                key={selected}
+                namespace={namespace}
+                version={selected}
+                origin={originOf(selected)}
+                isLatest={selected === changes[0]?.version}
+                time={changes.find(({ version }) => version === selected)?.first.time}
+                onRestore={(point) => go({ at: point, key: null })}
+              />
+            )
+          ) : (
+            <Comparison key={at} sides={timesOf(namespace, momentText(time ?? at))} at={at} view={view} onView={go} />
+          )}
+        </div>
+      </div>
+      <VersionLine read={read} namespaces={[namespace]} />
+    </>
+  );
+}

@@ -1,0 +1,48 @@
+'use client';
+
+import { type ReactElement, useState } from 'react';
+import { usePolicies } from '../policies/environment.tsx';
+import { FormDialog } from '../ui/form-dialog.tsx';
+import { pluralize } from '../ui/format.ts';
+import { TRANSFER_FORMATS, type TransferFormat } from './parse-import.ts';
+import { IMPORT_FORMAT_LABELS } from './strings.ts';
+import { RadioCards } from '../ui/radio-cards.tsx';
+
+const FORMAT_HINTS = {
+  json: 'Re-imports exactly',
+  yaml: 'Re-imports exactly, and is easy to read',
+  env: 'For shells and containers. Names are adapted where necessary, and a comment keeps the original key',
+  properties: 'For Java and Spring',
+} as const;
+const FORMATS = TRANSFER_FORMATS.map((format) => [format, IMPORT_FORMAT_LABELS[format], FORMAT_HINTS[format]] as const);
+
+export interface ExportDialogProps {
+  readonly namespace: string;
+  readonly count: number;
+  readonly pending: boolean;
+  readonly error: string | null;
+  readonly onSubmit: (format: TransferFormat) => void;
+  readonly onClose: () => void;
+}
+
+/** Dialog that exports entries to a file in a selected format. */
+export function ExportDialog({ namespace, count, pending, error, onSubmit, onClose }: ExportDialogProps): ReactElement {
+  const isLinked = usePolicies().get(namespace)?.inherits !== undefined;
+  const [format, setFormat] = useState<TransferFormat>('yaml');
+  return (
+    <FormDialog
+      title="Export keys"
+      description={`${pluralize(count, 'key', 'keys')} from ${namespace}, with values and types.${isLinked ? ' Inherited values are left out.' : ''}`}
+      layout="flex flex-col gap-3"
+      submit="Download"
+      submitting="Loading values"
+      pending={pending}
+      error={error}
+      onSubmit={() => onSubmit(format)}
+      onClose={onClose}
+    >
+      <RadioCards legend="Format" name="format" options={FORMATS} value={format} onChange={setFormat} />
+      <p className="text-sm text-ink-soft">The file holds every value as plain text, passwords and other secrets included.</p>
+    </FormDialog>
+  );
+}

@@ -1,0 +1,66 @@
+import type { ReactElement } from 'react';
+import type { DocumentNote } from '../../lib/values/entry.ts';
+import type { ImportKind, ImportRow } from '../../lib/changes/plan-import.ts';
+import { Badge, type Tone } from '../ui/badge.tsx';
+import { formatNumber } from '../ui/format.ts';
+import { Notice } from '../ui/notice.tsx';
+
+const KIND_LABELS = { added: 'New', changed: 'Changed', equal: 'Unchanged', refused: 'Invalid' } as const;
+
+/** Invalid rows that are listed. The counts cover all rows. */
+const SHOWN = 20;
+const TONES: Readonly<Record<ImportKind, Tone>> = { added: 'ok', changed: 'warn', equal: 'neutral', refused: 'bad' };
+
+export interface ImportPreviewProps {
+  /** null until the source is parsed. */
+  readonly plan: readonly ImportRow[] | null;
+  readonly fault: string | null;
+  readonly notes?: readonly DocumentNote[] | undefined;
+  readonly comparing: boolean;
+}
+
+/** Counts of an import, and the rows that it leaves out. The review lists the others. */
+export function ImportPreview({ plan, fault, notes = [], comparing }: ImportPreviewProps): ReactElement | null {
+  if (fault !== null) return <Notice look="bad" live="assertive" title={fault} />;
+  if (plan === null) return comparing ? <output className="text-sm text-ink-soft">Comparing with existing keys</output> : null;
+  const refused = plan.filter(({ kind }) => kind === 'refused');
+  return (
+    <section aria-label="Preview" className="flex flex-col gap-2">
+      <div className="flex flex-wrap gap-2">
+        {(['added', 'changed', 'equal', 'refused'] as const).map((kind) => {
+          const { length } = plan.filter((row) => row.kind === kind);
+          return (
+            <Badge key={kind} tone={length === 0 ? 'neutral' : TONES[kind]} className="tnum">
+              {KIND_LABELS[kind]} {length}
+            </Badge>
+          );
+        })}
+      </div>
+      {notes.length === 0 ? null : (
+        <Notice look="warn" title="Check the document">
+          <ul className="break-words">
+            {notes.slice(0, SHOWN).map(({ line, text }, at) => (
+              <li key={at}>
+                {line === undefined ? null : `Line ${line}: `}
+                {text}
+              </li>
+            ))}
+            {notes.length > SHOWN ? <li>{formatNumber(notes.length - SHOWN)} more are not listed</li> : null}
+          </ul>
+        </Notice>
+      )}
+      {refused.length === 0 ? null : (
+        <Notice look="bad" title="These keys are invalid and will not be imported">
+          <ul className="break-words">
+            {refused.slice(0, SHOWN).map(({ key, reason }, at) => (
+              <li key={at}>
+                <span className="font-mono text-ink">{key}</span>: {reason}
+              </li>
+            ))}
+            {refused.length > SHOWN ? <li>{formatNumber(refused.length - SHOWN)} more are not listed</li> : null}
+          </ul>
+        </Notice>
+      )}
+    </section>
+  );
+}

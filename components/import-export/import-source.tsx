@@ -1,0 +1,190 @@
+'use client';
+
+import { FileUp, FolderUp } from 'lucide-react';
+import { type DragEvent, type ReactElement, useRef, useState } from 'react';
+import { dialectOfName } from '../../lib/values/shape.ts';
+import { Button } from '../ui/button.tsx';
+import { cx } from '../ui/cx.ts';
+import { Field, NativeSelect, TextArea } from '../ui/field.tsx';
+import { CheckField } from '../ui/form-fields.tsx';
+import { pluralize } from '../ui/format.ts';
+import { type TextFile, readTextFile } from './file-entries.ts';
+import { IMPORT_FORMATS, type ImportFormat, formatOfName, formatOfText } from './parse-import.ts';
+import { ImportShapeFields, type ShapedDocument } from './import-shape.tsx';
+import { IMPORT_FORMAT_LABELS } from './strings.ts';
+
+/** Source of an import: a document with many entries, or files with one entry each. */
+export interface ImportSource extends ShapedDocument {
+  readonly kind: 'document' | 'files';
+  readonly files: readonly TextFile[];
+  /** Whether the selected files are larger than an import may be. */
+  readonly tooLarge: boolean;
+  /** Whether new keys of untyped formats get the type that their values suggest. */
+  readonly inferTypes: boolean;
+}
+
+export const emptySource: ImportSource = {
+  kind: 'document',
+  document: '',
+  format: 'yaml',
+  files: [],
+  tooLarge: false,
+  inferTypes: true,
+  flatten: false,
+};
+
+/** Maximum size of an import, because a page cannot hold more at once. */
+export const SOURCE_MIB_MAX = 64;
+
+export interface ImportSourceFieldsProps {
+  readonly source: ImportSource;
+  readonly onSource: (source: ImportSource) => void;
+}
+
+export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps): ReactElement {
+  const file = useRef<HTMLInputElement>(null);
+  const folder = useRef<HTMLInputElement>(null);
+  const [over, setOver] = useState(false);
+
+  const take = async (chosen: readonly File[]): Promise<void> => {
+    if (chosen.length === 0) return;
+    if (chosen.reduce((sum, { size }) => sum + size, 0) > SOURCE_MIB_MAX * 1024 * 1024) {
+      onSource({ ...emptySource, tooLarge: true });
+      return;
+    }
+    const files = await Promise.all(
+      chosen.map(async (each) => readTextFile(withoutTop(each.webkitRelativePath) || each.name, await each.arrayBuffer())),
+    );
+    const only = files.length === 1 ? files[0] : undefined;
+    const format = only === undefined ? null : formatOfName(only.path);
+    onSource(
+      only?.text !== undefined && only.text !== null && format !== null
+        ? { ...source, kind: 'document', document: only.text, format, dialect: dialectOfName(only.path), files, tooLarge: false }
+        : { ...emptySource, kind: 'files', files },
+    );
+  };
+
+  const drop = (event: DragEvent): void => {
+    event.preventDefault();
+    setOver(false);
+    void take([...event.dataTransfer.files]);
+  };
+
+  return (
+    <div
+      onDragOver={(event) => {
+        event.preventDefault();
+        setOver(true);
+      }}
+      onDragLeave={() => setOver(false)}
+      onDrop={drop}
+      className="flex flex-col gap-3"
+    >
+      <div
+        className={cx(
+          'flex flex-wrap items-center gap-2 rounded-lg border border-dashed px-3 py-3 text-sm text-ink-soft',
+          over ? 'border-accent bg-accent-wash' : 'border-line-strong/70',
+        )}
+      >
+        <Button onClick={() => file.current?.click()}>
+          <FileUp aria-hidden />
+          Choose a file
+        </Button>
+        <Button onClick={() => folder.current?.click()}>
+          <FolderUp aria-hidden />
+          Choose a folder
+        </Button>
+        <span>{over ? 'Drop the files here' : 'or drop files here, or paste below'}</span>
+        <input
+          ref={file}
+          type="file"
+          multiple
+          hidden
+          aria-label="Choose a file"
+          onChange={(event) => void take([...(event.target.files ?? [])])}
+        />
+        <input
+          ref={folder}
+          type="file"
+          multiple
+          hidden
+          // React does not know this attribute, but all supported browsers do.
+          {...{ webkitdirectory: '' }}
+          aria-label="Choose a folder"
+          onChange={(event) => void take([...(event.target.files ?? [])])}
+        />
+      </div>
+      {source.files.length > 0 ? (
+        <fieldset className="flex flex-wrap items-center gap-x-4 gap-y-1 text-sm">
+          <legend className="sr-only">Format</legend>
+          <span className="tnum text-ink-soft">{pluralize(source.files.length, 'file', 'files')}:</span>
+          {(source.files.length === 1 ? (['document', 'files'] as const) : (['files'] as const)).map((kind) => (
+            <label key={kind} className="flex cursor-pointer items-center gap-1.5">
+              <input
+                type="radio"
+                name="source-kind"
+                className="accent-accent"
+                checked={source.kind === kind}
+                onChange={() => onSource({ ...source, kind, document: source.files[0]?.text ?? '' })}
+              />
+              {kind === 'document' ? 'The keys in this file' : 'One key per file'}
+            </label>
+          ))}
+        </fieldset>
+      ) : null}
+      {source.kind === 'document' ? <DocumentFields source={source} onSource={onSource} /> : null}
+    </div>
+  );
+}
+
+function DocumentFields({ source, onSource }: Pick<ImportSourceFieldsProps, 'source' | 'onSource'>): ReactElement {
+  // The format follows from the name of a file until the reader selects another one.
+  const [isChosen, setChosen] = useState(false);
+  const formatOf = (document: string): ImportFormat =>
+    isChosen || source.files.length > 0 ? source.format : (formatOfText(document) ?? emptySource.format);
+  return (
+    <>
+      <Field label="Document (.env, YAML, JSON, TOML, INI or properties)" hint="A map of keys to values, or a file exported from Confman.">
+        {(control) => (
+          <TextArea
+            {...control}
+            data-autofocus
+            rows={5}
+            value={source.document}
+            spellCheck={false}
+            onChange={({ target }) => onSource({ ...source, document: target.value, format: formatOf(target.value) })}
+            className="scroll-thin font-mono"
+          />
+        )}
+      </Field>
+      <div className="flex flex-wrap items-center gap-x-5 gap-y-2">
+        <label className="flex items-center gap-2 text-sm">
+          <span className="text-ink-soft">Format</span>
+          <NativeSelect
+            value={source.format}
+            onChange={(event) => {
+              setChosen(true);
+              onSource({ ...source, format: event.target.value as ImportFormat });
+            }}
+            className="w-auto"
+          >
+            {IMPORT_FORMATS.map((each) => (
+              <option key={each} value={each}>
+                {IMPORT_FORMAT_LABELS[each]}
+              </option>
+            ))}
+          </NativeSelect>
+        </label>
+        <CheckField checked={source.inferTypes} onChange={(inferTypes) => onSource({ ...source, inferTypes })}>
+          Use suggested types
+        </CheckField>
+        <ImportShapeFields source={source} onChange={(change) => onSource({ ...source, ...change })} />
+      </div>
+    </>
+  );
+}
+
+/** Removes the selected folder from a path, because the namespace replaces it. */
+function withoutTop(path: string): string {
+  return path.slice(path.indexOf('/') + 1);
+}

@@ -1,0 +1,106 @@
+'use client';
+
+import { useEffect, useEffectEvent, useState } from 'react';
+import { formatNumber } from '../ui/format.ts';
+import { shapeOf } from './import-shape.tsx';
+import { type ImportSource, SOURCE_MIB_MAX, emptySource } from './import-source.tsx';
+import { fileEntries, planFiles } from './file-entries.ts';
+import { documentFault, parseDocument } from './parse-import.ts';
+import { ConfmanError } from '../../lib/client/errors.ts';
+import type { DocumentNote } from '../../lib/values/entry.ts';
+import type { Shape } from '../../lib/values/shape.ts';
+import { type ImportRow, planImport } from '../../lib/changes/plan-import.ts';
+import type { Entry } from '../../lib/contract/model.ts';
+import { usePolicies } from '../policies/environment.tsx';
+import { useConsole } from '../shell/console-provider.tsx';
+import { IMPORT_FORMAT_LABELS } from './strings.ts';
+
+/** Pause after typing before a pasted document is read. */
+const REST_MS = 400;
+
+export interface Importing extends Pick<Shape, 'separator'> {
+  readonly source: ImportSource;
+  readonly setSource: (source: ImportSource) => void;
+  readonly plan: readonly ImportRow[] | null;
+  readonly fault: string | null;
+  readonly notes?: readonly DocumentNote[] | undefined;
+  readonly comparing: boolean;
+}
+
+/** Plans an import whenever its source changes. `namespace` is null for one that does not exist yet. */
+export function useImport(namespace: string | null): Importing {
+  const { reader } = useConsole();
+  const isLinked = usePolicies().get(namespace ?? '')?.inherits !== undefined;
+  const [source, setSourceState] = useState<ImportSource>(emptySource);
+  const [result, setResult] = useState<Pick<Importing, 'plan' | 'fault' | 'notes'>>({ plan: null, fault: null });
+  const [comparing, setComparing] = useState(false);
+
+  const setSource = (next: ImportSource): void => {
+    setSourceState(next);
+    setResult({
+      plan: null,
+      fault: next.tooLarge ? `These files are larger than ${formatNumber(SOURCE_MIB_MAX)} MiB in total. Import them in parts.` : null,
+    });
+    setComparing(!isEmpty(next));
+  };
+
+  const compare = useEffectEvent(async (from: ImportSource, signal: AbortSignal): Promise<void> => {
+    try {
+      const parsed =
+        from.kind === 'files'
+          ? { kind: 'entries' as const, entries: await fileEntries(from.files), notes: [] }
+          : await parseDocument(from.format, from.document, shapeOf(from));
+      if (signal.aborted) return;
+      const unreadable = from.kind === 'files' ? null : documentFault(from.document, parsed);
+      if (unreadable !== null) {
+        setResult({ plan: null, fault: `This file cannot be imported: ${unreadable}` });
+        return;
+      }
+      if (parsed.kind === 'fault') {
+        setResult({ plan: null, fault: `This is not valid ${IMPORT_FORMAT_LABELS[from.format]}: ${parsed.message}` });
+        return;
+      }
+      const [own, inherited] = await existing(signal);
+      const plan = await (from.kind === 'files'
+        ? planFiles(parsed.entries, own, inherited)
+        : planImport(parsed.entries, own, { inferTypes: from.inferTypes }, inherited));
+      if (!signal.aborted) setResult({ plan, fault: null, notes: parsed.notes });
+    } catch (error) {
+      if (signal.aborted) return;
+      if (!(error instanceof ConfmanError)) throw error;
+      setResult({ plan: null, fault: error.message });
+    } finally {
+      if (!signal.aborted) setComparing(false);
+    }
+  });
+
+  async function existing(signal: AbortSignal): Promise<readonly [own: readonly Entry[], inherited?: readonly Entry[]]> {
+    if (namespace === null) return [[]];
+    const options = { ...reader.options(null), signal };
+    try {
+      const own = await reader.client.config.list(namespace, { ...options, values: true, limit: 1000 }).all();
+      return [own, isLinked ? (await reader.client.inheritance.list(namespace, options)).data.items : []];
+    } catch (error) {
+      if (error instanceof ConfmanError && error.code === 'namespace-not-found') return [[]];
+      throw error;
+    }
+  }
+
+  useEffect(() => {
+    if (isEmpty(source)) return;
+    const ending = new AbortController();
+    const soon = setTimeout(() => void compare(source, ending.signal), REST_MS);
+    return () => {
+      clearTimeout(soon);
+      ending.abort();
+    };
+  }, [source]);
+
+  const shape = source.kind === 'files' ? {} : shapeOf(source);
+  const separator = shape.springProfiles === undefined ? shape.separator : '.';
+  return { source, setSource, separator, comparing, ...result };
+}
+
+function isEmpty({ kind, document, files }: ImportSource): boolean {
+  return kind === 'document' ? document.trim() === '' : files.length === 0;
+}

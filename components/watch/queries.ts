@@ -1,0 +1,35 @@
+import type { UseQueryOptions } from '@tanstack/react-query';
+import type { Answer } from '../../lib/client/types.ts';
+import type { ReaderList } from '../../lib/contract/schemas/readers.ts';
+import type { Reader } from '../shell/queries/reader.ts';
+import { failuresOf } from '../shell/queries/retry.ts';
+
+/** Interval between reads, in case the event stream is lost. */
+const IDLE_MS = 30_000;
+/** Interval while clients are outdated. No event announces that one has stalled. */
+const ROLLOUT_MS = 10_000;
+
+/**
+ * Query for the clients of a namespace, or of one key.
+ *
+ * @param minVersion version that the page shows. Counts for an older version are never returned for it
+ */
+export function readersQuery(
+  reader: Reader,
+  namespace: string,
+  key: string | undefined,
+  minVersion: string | undefined,
+): UseQueryOptions<Answer<ReaderList>> {
+  return {
+    queryKey: ['readers', namespace, key, minVersion],
+    queryFn: ({ client, queryKey, signal }) =>
+      reader.client.readers.list(namespace, {
+        ...reader.options(failuresOf(client, queryKey)),
+        consistency: 'read-your-writes',
+        key,
+        minVersion,
+        signal,
+      }),
+    refetchInterval: ({ state }) => (state.data?.data.readers.some((row) => row.state !== 'has') === true ? ROLLOUT_MS : IDLE_MS),
+  };
+}
