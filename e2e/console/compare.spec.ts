@@ -9,7 +9,7 @@ const dialogOf = (page: Page) => page.getByRole('dialog').and(page.locator(':not
 
 test(
   'promotes five values from staging to production in one change, unless somebody was faster',
-  { tag: '@quick:entries' },
+  { tag: '@quick:compare' },
   async ({ as, api, namespace }) => {
     test.slow();
     const [staging, production] = [`${namespace}/staging`, `${namespace}/prod`];

@@ -8,7 +8,7 @@ import { expectDialogFits } from '../support/dialog-fit.ts';
 
 test(
   'rolls a value out, warns on its entry, rolls back by hand and at once, names the instance that fails, and releases a hold',
-  { tag: '@quick:rollouts' },
+  { tag: ['@quick:rollouts', '@quick:watch'] },
   async ({ as, api, namespace }) => {
     await api.fill(namespace, { region: 'eu' });
     let fails = false;

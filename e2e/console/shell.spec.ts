@@ -78,19 +78,23 @@ test('takes what is typed before the palette has come', async ({ as }) => {
   await expect(shell.palette.getByRole('combobox')).toHaveValue('no such thing!');
 });
 
-test('finds text in values, shows the place, and keeps the search in the address', async ({ as, api, namespace }) => {
-  await api.client.config.put(namespace, 'haystack', { value: `first\nsecond has ${namespace}-needle inside\n` });
-  const page = await as('viewer');
-  await page.goto('/search');
-  await page.getByRole('searchbox', { name: 'Search keys and values' }).fill(`${namespace}-NEEDLE`);
-  await page.keyboard.press('Enter');
-  const results = page.getByRole('list', { name: 'Search results' });
-  await expect(results.getByRole('listitem')).toHaveCount(1);
-  await expect(results.locator('mark')).toHaveText(`${namespace}-needle`);
-  await expectAccessible(page);
-  await page.reload();
-  await expect(results.getByRole('link', { name: 'haystack' })).toBeVisible();
-});
+test(
+  'finds text in values, shows the place, and keeps the search in the address',
+  { tag: '@quick:search' },
+  async ({ as, api, namespace }) => {
+    await api.client.config.put(namespace, 'haystack', { value: `first\nsecond has ${namespace}-needle inside\n` });
+    const page = await as('viewer');
+    await page.goto('/search');
+    await page.getByRole('searchbox', { name: 'Search keys and values' }).fill(`${namespace}-NEEDLE`);
+    await page.keyboard.press('Enter');
+    const results = page.getByRole('list', { name: 'Search results' });
+    await expect(results.getByRole('listitem')).toHaveCount(1);
+    await expect(results.locator('mark')).toHaveText(`${namespace}-needle`);
+    await expectAccessible(page);
+    await page.reload();
+    await expect(results.getByRole('link', { name: 'haystack' })).toBeVisible();
+  },
+);
 
 test('says times in local time or UTC, and remembers which', async ({ as, api, namespace }) => {
   const { data } = await api.client.config.put(namespace, 'timed', { value: 'x' });
