@@ -1,5 +1,5 @@
-import { outcomeOf } from '../entries/editor/use-save.ts';
 import type { FormError } from '../ui/form-dialog.tsx';
+import { outcomeOf } from '../entries/review/save-outcome.ts';
 
 /** Time limit for a change of members. It is longer than an election and the steps of the change. */
 export const MEMBERS_MS = 20_000;

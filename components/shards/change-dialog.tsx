@@ -17,7 +17,7 @@ import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
-import { outcomeOf } from '../entries/editor/use-save.ts';
+import { outcomeOf } from '../entries/review/save-outcome.ts';
 
 /** Time limit for a change. It is longer than an election. */
 const CHANGE_MS = 20_000;

@@ -3,7 +3,7 @@
 import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { SavedBatch, StoredContent } from '../../../lib/changes/edit.ts';
-import type { SaveOutcome } from '../review/save-outcome.ts';
+import { type SaveOutcome, outcomeOf } from '../review/save-outcome.ts';
 import { ConfmanError, isConfmanError } from '../../../lib/client/errors.ts';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import { currentEntries } from '../queries/change.ts';
@@ -76,20 +76,4 @@ export function useSave(namespace: string, key: string): Saving {
   };
 
   return { outcome, save, check, reset: () => setOutcome({ kind: 'idle' }) };
-}
-
-/** Converts the error of a write to its outcome. */
-export function outcomeOf(error: unknown): SaveOutcome {
-  if (!(error instanceof ConfmanError))
-    return { kind: 'refused', code: 'unknown', message: error instanceof Error ? error.message : String(error), problem: null };
-  const { code, message, problem } = error;
-  if (error.outcomeUnknown) return { kind: 'unknown', message };
-  switch (code) {
-    case 'version-conflict':
-      return { kind: 'conflict', current: problem?.current ?? null };
-    case 'unauthenticated':
-      return { kind: 'signed-out' };
-    default:
-      return { kind: 'refused', code, message, problem };
-  }
 }

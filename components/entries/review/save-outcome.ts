@@ -1,5 +1,6 @@
 import type { Entry } from '../../../lib/contract/model.ts';
 import type { Problem } from '../../../lib/contract/schemas/problem.ts';
+import { ConfmanError } from '../../../lib/client/errors.ts';
 
 /** State of a save. The text that was typed stays unchanged in every state except `saved`. */
 export type SaveOutcome =
@@ -23,4 +24,20 @@ export function canRetry(outcome: SaveOutcome): boolean {
     outcome.kind === 'signed-out' ||
     (outcome.kind === 'refused' && (outcome.problem === null || outcome.problem.retryable))
   );
+}
+
+/** Converts the error of a write to its outcome. */
+export function outcomeOf(error: unknown): SaveOutcome {
+  if (!(error instanceof ConfmanError))
+    return { kind: 'refused', code: 'unknown', message: error instanceof Error ? error.message : String(error), problem: null };
+  const { code, message, problem } = error;
+  if (error.outcomeUnknown) return { kind: 'unknown', message };
+  switch (code) {
+    case 'version-conflict':
+      return { kind: 'conflict', current: problem?.current ?? null };
+    case 'unauthenticated':
+      return { kind: 'signed-out' };
+    default:
+      return { kind: 'refused', code, message, problem };
+  }
 }
