@@ -7,7 +7,6 @@ import { planEffect } from '../../lib/changes/rollout-text.ts';
 import { completePlan, isActive } from '../../lib/contract/rollouts.ts';
 import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
 import { type Resolution, useGuardsDeletions } from '../inheritance/use-resolution.ts';
-import { planText } from '../policies/strings.ts';
 import { useRolloutPreviews } from '../rollouts/use-rollout-previews.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
@@ -24,6 +23,7 @@ import { PacedRollback, RolloutStatus, useLatestRollout } from './request-rollou
 import { StepError } from './step-dialog.tsx';
 import { useCommentDraft } from './use-comment-draft.ts';
 import { type RequestProps, type StepCall, useRequestStep } from './use-request-step.ts';
+import { planText } from '../policies/plan-input.ts';
 
 /** Returns the step of an action; null if it always needs a dialog. */
 function stepOf(action: RequestAction, { request, iteration }: RequestProps, comment: string): StepCall | null {

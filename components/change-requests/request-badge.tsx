@@ -2,6 +2,27 @@ import type { ReactElement } from 'react';
 import type { RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
 import { Badge, type Tone } from '../ui/badge.tsx';
 
+export const STEP_LABELS = {
+  create: 'proposed this',
+  edit: 'edited the request, which voids all reviews',
+  comment: 'commented',
+  approve: 'approved',
+  'request-changes': 'requested changes',
+  withdraw: 'withdrew their review',
+  dismiss: 'dismissed a review',
+  'auto-publish': 'set it to publish when approved',
+  'cancel-auto-publish': 'cancelled the planned publication',
+  publish: 'published',
+  acknowledge: 'acknowledged the emergency',
+  close: 'closed this',
+  reopen: 'reopened this',
+  'rollout-start': 'started a rollout',
+  'rollout-pause': 'paused the rollout',
+  'rollout-resume': 'resumed the rollout',
+  'rollout-advance': 'advanced the rollout',
+  'rollout-rollback': 'rolled it back',
+} as const;
+
 /** Whether the present changes of an open request were rolled out, and rolled back. */
 export function isRolledBack({ state, rollout }: RequestSummary): boolean {
   return state === 'open' && rollout?.state === 'rolled-back' && rollout.outdated !== true;

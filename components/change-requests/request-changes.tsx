@@ -18,17 +18,18 @@ import { fieldText, TextArea } from '../ui/field.tsx';
 import { type MenuPart, Menu } from '../ui/menu.tsx';
 import { COMMENT_CHARS_MAX } from '../../lib/contract/change-requests.ts';
 import type { EntryType } from '../../lib/contract/model.ts';
-import type { RequestEdit } from '../../lib/contract/schemas/change-requests.ts';
+import type { RequestEdit, ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
 import { currentEntries } from '../entries/queries/change.ts';
 import { StepDialog, StepError } from './step-dialog.tsx';
 import { type Change, editOf, operationFor } from './change-edits.ts';
 import { isRolledBack } from './request-badge.tsx';
 import { Comment, isByUser } from './request-timeline.tsx';
-import { editWarning } from './strings.ts';
 import { type RequestProps, useRequestStep } from './use-request-step.ts';
 import type { Resolution } from '../inheritance/use-resolution.ts';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { RevealedChanges } from './revealed-changes.tsx';
+import { isActive } from '../../lib/contract/rollouts.ts';
+import { lacksApprovers } from './next-actions.ts';
 
 const ENTER_AGAIN_HINT = 'The proposed value is restricted. Enter the value to propose.';
 
@@ -252,4 +253,16 @@ function ResolveChange({ change, onDrop, ...props }: ChangeProps & { readonly on
       onTakeTheirs={onDrop}
     />
   );
+}
+
+/** Everything that an edit of this request would undo, also if it changes only a text. */
+export function editWarning(request: ChangeRequest): string {
+  const effects = [
+    isActive(request.rollout?.state) ? 'Saving rolls back the rollout in progress.' : [],
+    request.whenApproved === null ? [] : `It cancels the planned ${request.plan === undefined ? 'publication' : 'rollout'}.`,
+    'An edit voids all reviews, and whoever edits a request can no longer approve it.',
+    request.allowed.includes('review') && lacksApprovers(request, 1) ? 'Too few approvers would remain.' : [],
+    'To suggest a change, comment instead.',
+  ];
+  return effects.flat().join(' ');
 }

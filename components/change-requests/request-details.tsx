@@ -12,8 +12,8 @@ import { Panel } from '../ui/page.tsx';
 import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
 import { useClients } from '../watch/clients-link.tsx';
 import { RequiredField, StepDialog } from './step-dialog.tsx';
-import { STEP_LABELS } from './strings.ts';
 import type { RequestProps } from './use-request-step.ts';
+import { STEP_LABELS } from './request-badge.tsx';
 
 /** The reviews of a change request, and its clients once it is published or if some are behind. */
 export function RequestDetails(props: RequestProps): ReactElement {

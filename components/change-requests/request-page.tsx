@@ -20,11 +20,10 @@ import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.t
 import { requestQuery } from '../shell/queries/requests.ts';
 import { VersionLine } from '../entries/version-line.tsx';
 import { RequestActions } from './request-actions.tsx';
-import { RequestChanges } from './request-changes.tsx';
+import { RequestChanges, editWarning } from './request-changes.tsx';
 import { RequestDetails } from './request-details.tsx';
 import { RequestRollout } from './request-rollout.tsx';
 import { EditedMeanwhile, RequiredField, StepDialog, StepError } from './step-dialog.tsx';
-import { editWarning } from './strings.ts';
 import { ChangesSinceReview, EarlierRollouts } from './earlier-iterations.tsx';
 import { useCommentDraft } from './use-comment-draft.ts';
 import { LinkedText } from '../ui/linked-text.tsx';

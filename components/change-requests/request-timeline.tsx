@@ -4,7 +4,7 @@ import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.t
 import { Ago } from '../ui/time.tsx';
 import { cx } from '../ui/cx.ts';
 import { LinkedText } from '../ui/linked-text.tsx';
-import { STEP_LABELS } from './strings.ts';
+import { STEP_LABELS } from './request-badge.tsx';
 
 type Step = ChangeRequest['steps'][number];
 

@@ -2,8 +2,7 @@
 
 import { type ComponentProps, type ReactElement, type ReactNode, useState } from 'react';
 import { isConfmanError } from '../../lib/client/errors.ts';
-import { EditList, Effects } from '../entries/review/edit-list.tsx';
-import { confirmDeletionLabel } from '../entries/review/strings.ts';
+import { EditList, Effects, confirmDeletionLabel } from '../entries/review/edit-list.tsx';
 import { Button } from '../ui/button.tsx';
 import { useRelated } from './use-related.tsx';
 import { ChangesIn } from '../policies/environment.tsx';

@@ -4,7 +4,7 @@ import { useMutation } from '@tanstack/react-query';
 import { type ReactElement, useState } from 'react';
 import { nodeFailures } from '../../lib/contract/cluster-health.ts';
 import { JoinProgress } from './join-progress.tsx';
-import { joiningOf, removalEffect } from './joining.ts';
+import { joiningOf, removalEffect, STANDBY_HINT, joiningTitle } from './joining.ts';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
@@ -13,7 +13,6 @@ import { baseUrlFault, hostPortFault, nodeIdFault } from '../../lib/contract/nam
 import type { AddMemberRequest } from '../../lib/contract/schemas/cluster.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { MEMBERS_MS, memberFailure } from './member-failure.ts';
-import { joiningTitle, STANDBY_HINT } from './strings.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { InfoDialog } from '../ui/info-dialog.tsx';
 import { RadioCards } from '../ui/radio-cards.tsx';

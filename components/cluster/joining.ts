@@ -1,5 +1,9 @@
 import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
 import { firstGroup, isFresh } from '../shell/live/cluster-summary.ts';
+import { nodeFailures } from '../../lib/contract/cluster-health.ts';
+import { pluralize } from '../ui/format.ts';
+
+export const STANDBY_HINT = 'If the cluster already has the maximum number of voting nodes, the new one remains a standby without a vote.';
 
 /** Progress of a newly added node. */
 export interface Joining {
@@ -92,4 +96,16 @@ export function removalEffect(status: ClusterStatus, id: string): RemovalEffect 
     left,
     spare: Math.max(0, Math.ceil(left / 2) - 1),
   };
+}
+
+export function joiningTitle(node: string, replaces: string | null): string {
+  return replaces === null ? `${node} is joining` : `${node} is joining, to take the place of ${replaces}`;
+}
+
+export function remainingVotersText(voters: number, spare: number): string {
+  return voters === 0
+    ? 'It is the only voting node: without it, there is no cluster.'
+    : spare === 0
+      ? `${pluralize(voters, 'voting node remains', 'voting nodes remain')}. That tolerates no node failures: if one stops, so does saving.`
+      : `${pluralize(voters, 'voting node remains', 'voting nodes remain')}. That tolerates ${nodeFailures(spare)}.`;
 }

@@ -5,9 +5,8 @@ import { type ReactElement, useState } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
 import { toast } from '../ui/toast.ts';
-import { removalEffect } from './joining.ts';
+import { removalEffect, remainingVotersText } from './joining.ts';
 import { MEMBERS_MS, memberFailure } from './member-failure.ts';
-import { remainingVotersText } from './strings.ts';
 import type { RemoveDialogProps } from './remove-node-dialog.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
 

@@ -2,8 +2,7 @@
 
 import { useMutation } from '@tanstack/react-query';
 import { type ReactElement, useState } from 'react';
-import { remainingVotersText } from './strings.ts';
-import { removalEffect } from './joining.ts';
+import { removalEffect, remainingVotersText } from './joining.ts';
 import { paths } from '../shell/paths.ts';
 import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
 import { toast } from '../ui/toast.ts';

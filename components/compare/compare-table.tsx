@@ -10,11 +10,10 @@ import { tableStyle } from '../ui/table.tsx';
 import { useRowKeys } from '../ui/row-keys.ts';
 import { SelectCell, VirtualTable } from '../ui/virtual-table.tsx';
 import { type ComparedRow, isPromotable } from '../../lib/changes/promotion.ts';
-import { type Sides, isMeantByAll, stateText } from './sides.ts';
+import { type Sides, isMeantByAll, stateText, renamedHint } from './sides.ts';
 import { StateTag } from './state-tag.tsx';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
 import { Origin } from '../inheritance/origin.tsx';
-import { renamedHint } from './strings.ts';
 
 const ROW_PX = 36;
 const HEAD_PX = 41;

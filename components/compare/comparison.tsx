@@ -7,7 +7,7 @@ import { useDebouncedAddress } from '../shell/navigation/use-debounced-address.t
 import { useMay } from '../shell/permissions.ts';
 import { CompareTable } from './compare-table.tsx';
 import { type ComparedRow, countStates, isDifference, isPromotable, skipReason } from '../../lib/changes/promotion.ts';
-import { type Sides, promotionOf } from './sides.ts';
+import { type Sides, promotionOf, promoteLabel } from './sides.ts';
 import { EmptyState } from '../ui/empty-state.tsx';
 import { Button } from '../ui/button.tsx';
 import { NativeSelect, TextInput } from '../ui/field.tsx';
@@ -16,7 +16,6 @@ import { SkeletonLines } from '../ui/skeleton.tsx';
 import { usePolicies } from '../policies/environment.tsx';
 import { MissingKey } from '../entries/missing-key.tsx';
 import { VersionLine } from '../entries/version-line.tsx';
-import { promoteLabel } from './strings.ts';
 import { useComparison } from './use-comparison.tsx';
 
 const VIEW_LABELS = { differences: 'Differences', all: 'All keys' } as const;

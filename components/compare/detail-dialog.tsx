@@ -12,10 +12,9 @@ import { Button, buttonStyle } from '../ui/button.tsx';
 import { Link } from '../ui/link.tsx';
 import type { ComparedRow } from '../../lib/changes/promotion.ts';
 import { TYPE_LABELS } from '../entries/strings.ts';
-import type { Sides } from './sides.ts';
+import { type Sides, renamedHint } from './sides.ts';
 import { StateTag } from './state-tag.tsx';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
-import { renamedHint } from './strings.ts';
 import { InfoDialog } from '../ui/info-dialog.tsx';
 
 export interface DetailDialogProps {

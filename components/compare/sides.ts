@@ -1,7 +1,6 @@
 import type { Edit } from '../../lib/changes/edit.ts';
 import { type ComparedRow, promotionEdits, skipReason } from '../../lib/changes/promotion.ts';
 import { pluralize } from '../ui/format.ts';
-import { promoteLabel } from './strings.ts';
 
 const PAST_STATE_LABELS = {
   same: 'Same',
@@ -85,4 +84,12 @@ export function promotionOf(
     message,
     edits: promotionEdits(to, rows),
   };
+}
+
+export function renamedHint(key: string): string {
+  return `Perhaps renamed: same value as ${key}`;
+}
+
+export function promoteLabel(n: number, to: string): string {
+  return n === 0 ? `Promote to ${to}` : `Promote ${pluralize(n, 'change', 'changes')} to ${to}`;
 }

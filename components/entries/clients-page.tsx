@@ -8,7 +8,7 @@ import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
 import { EmptyState } from '../ui/empty-state.tsx';
 import { formatNumber } from '../ui/format.ts';
-import { ReadersCount } from '../watch/readers-count.tsx';
+import { ReadersCount, CLIENT_STATE_LABELS } from '../watch/readers-count.tsx';
 import { paths } from '../shell/paths.ts';
 import { Ago } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
@@ -30,7 +30,6 @@ import { useLayers } from '../policies/environment.tsx';
 import { readersQuery } from '../watch/queries.ts';
 import { useClients } from '../watch/clients-link.tsx';
 import { PathHeader } from './path-header.tsx';
-import { CLIENT_STATE_LABELS } from '../watch/strings.ts';
 import { bareVersion } from '../shell/reads/freshness-badge.tsx';
 import { VersionLine } from './version-line.tsx';
 

@@ -4,7 +4,6 @@ import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { KeyRound, LogOut, type LucideIcon, Pencil, Trash2 } from 'lucide-react';
 import { type ReactElement, Suspense, useEffect, useEffectEvent, useState } from 'react';
 import { grantLines } from '../shell/grant-lines.ts';
-import { USER_ACTION_LABELS } from './strings.ts';
 import { Button } from '../ui/button.tsx';
 import { Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
@@ -30,6 +29,14 @@ import { useAddress } from '../shell/navigation/use-address.ts';
 import { ActionsMenu } from '../shell/actions-menu.tsx';
 import { writeFailure } from '../shell/writes/write-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
+
+const USER_ACTION_LABELS = {
+  end: 'End sessions',
+  remove: 'Remove access',
+  role: 'Change role',
+  edit: 'Edit groups',
+  reset: 'Reset password',
+} as const;
 
 const USER_STATE_LABELS = { invited: 'invited', 'invitation-expired': 'invitation expired' } as const;
 

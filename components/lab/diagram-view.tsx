@@ -2,7 +2,7 @@ import { type ReactElement, useId } from 'react';
 import { cx } from '../ui/cx.ts';
 import { type DiagramLayout, type Row, type Tone, YOU, diagramOf, layoutDiagram } from './diagram.ts';
 import type { Run } from './run.ts';
-import { formatDuration, formatTime } from './strings.ts';
+import { formatDuration, formatTime } from './timing.ts';
 
 /** Sequence diagram of a run, with a column for each participant. Time runs downwards. */
 export function DiagramView({ run }: { readonly run: Run }): ReactElement {

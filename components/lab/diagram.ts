@@ -3,7 +3,7 @@
  * Pure functions.
  */
 import { type Run, placeRun } from './run.ts';
-import { formatDuration } from './strings.ts';
+import { formatDuration } from './timing.ts';
 
 /** Name of the browser's column. */
 export const YOU = 'you';

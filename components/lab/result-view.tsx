@@ -5,7 +5,7 @@ import { Notice } from '../ui/notice.tsx';
 import { type Item, YOU, diagramOf } from './diagram.ts';
 import { DiagramView } from './diagram-view.tsx';
 import type { Run } from './run.ts';
-import { formatDuration, formatTime } from './strings.ts';
+import { formatDuration, formatTime } from './timing.ts';
 
 const VERDICT_TITLES = {
   new: 'The read returned the new value',

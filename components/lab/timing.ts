@@ -7,6 +7,7 @@
  * All times are milliseconds since the start of a run.
  */
 import type { EntrySteps } from '../../lib/contract/schemas/journal.ts';
+import { formatNumber } from '../ui/format.ts';
 
 export const STEPS = ['received', 'durable', 'committed', 'applied'] as const;
 export type Step = (typeof STEPS)[number];
@@ -71,4 +72,14 @@ function agoOf(entry: EntrySteps, step: Step): number | null {
     case 'applied':
       return entry.appliedAgoMs;
   }
+}
+
+/** Formats a measured duration, with a decimal if it is short. */
+export function formatDuration(value: number): string {
+  if (value < 10) return `${value.toFixed(1)} ms`;
+  return value < 10_000 ? `${formatNumber(Math.round(value))} ms` : `${(value / 1000).toFixed(1)} s`;
+}
+
+export function formatTime(value: number): string {
+  return value < 9995 ? `${value.toFixed(1)} ms` : `${(value / 1000).toFixed(2)} s`;
 }

@@ -1,4 +1,5 @@
 /** Reads the fields of a rollout plan as people type them. The API validates the result. */
+import type { Plan } from '../../lib/contract/rollouts.ts';
 
 /** Accepts `50%, 100%` as well as `50 100`. @throws Error if a stage is not a whole number */
 export function parseStages(text: string): number[] {
@@ -11,4 +12,15 @@ export function parseStages(text: string): number[] {
 /** A number of instances, or a percentage. */
 export function parseLimit(text: string): number | string {
   return /^\d+$/.test(text) ? Number(text) : text.replaceAll(' ', '');
+}
+
+export function planText({ stages, bake, maxUnavailable, minInstances, requireHealthCheck }: Plan): string {
+  return [
+    `Stages: ${stages.join('%, ')}%. Bake time per stage: ${bake}.`,
+    maxUnavailable === undefined ? [] : `Maximum unavailable per service: ${maxUnavailable}.`,
+    minInstances === undefined ? [] : `Minimum instances: ${minInstances}.`,
+    requireHealthCheck === true ? 'Every instance needs a health check.' : [],
+  ]
+    .flat()
+    .join(' ');
 }

@@ -1,16 +1,3 @@
-import type { Plan } from '../../lib/contract/rollouts.ts';
-
-export function planText({ stages, bake, maxUnavailable, minInstances, requireHealthCheck }: Plan): string {
-  return [
-    `Stages: ${stages.join('%, ')}%. Bake time per stage: ${bake}.`,
-    maxUnavailable === undefined ? [] : `Maximum unavailable per service: ${maxUnavailable}.`,
-    minInstances === undefined ? [] : `Minimum instances: ${minInstances}.`,
-    requireHealthCheck === true ? 'Every instance needs a health check.' : [],
-  ]
-    .flat()
-    .join(' ');
-}
-
 /** Rewords a message of the API about a policy, which names its JSON fields, with the labels of Settings. */
 export function inSettingsTerms(message: string): string {
   return message

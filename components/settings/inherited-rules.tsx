@@ -5,10 +5,10 @@ import { completePlan } from '../../lib/contract/rollouts.ts';
 import { paths } from '../shell/paths.ts';
 import { pluralize } from '../ui/format.ts';
 import { Link } from '../ui/link.tsx';
-import { planText } from '../policies/strings.ts';
 import { Button } from '../ui/button.tsx';
 import { type FieldName, ON } from './policy-fields.ts';
 import type { PolicyDrafts } from './use-policy-drafts.ts';
+import { planText } from '../policies/plan-input.ts';
 
 const SCHEMA_CHARS_MAX = 200;
 

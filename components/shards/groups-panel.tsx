@@ -8,8 +8,7 @@ import { Table, Td, Th } from '../ui/table.tsx';
 import { GroupName } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
 import { PARTITIONS } from './ranges.ts';
-import { whyKept } from './preconditions.ts';
-import { GROUP_STATE_LABELS } from './strings.ts';
+import { whyKept, GROUP_STATE_LABELS } from './preconditions.ts';
 import { Panel } from '../ui/page.tsx';
 import type { ShardAction } from './shard-dialog.tsx';
 

@@ -3,8 +3,7 @@
 import { type KeyboardEvent, type MouseEvent, type ReactElement, useRef, useState } from 'react';
 import { cx } from '../ui/cx.ts';
 import type { Mark } from './marks.ts';
-import { PARTITIONS } from './ranges.ts';
-import { formatHex } from './strings.ts';
+import { PARTITIONS, formatHex } from './ranges.ts';
 
 const COLUMNS = 16;
 const ROWS = PARTITIONS / COLUMNS;

@@ -18,7 +18,7 @@ import { placementQuery } from '../shell/queries/placement.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
-import { formatHex } from './strings.ts';
+import { formatHex } from './ranges.ts';
 
 export interface WherePanelProps {
   /** Namespace in the address; null if there is none. */

@@ -3,7 +3,8 @@ import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { Registry, ShardGroup, ShardMove } from '../../lib/contract/schemas/shards.ts';
 import { pluralize } from '../ui/format.ts';
 import { wholePartitions } from './ranges.ts';
-import { GROUP_STATE_LABELS } from './strings.ts';
+
+export const GROUP_STATE_LABELS = { active: 'active', retiring: 'retiring', retired: 'ended' } as const;
 
 /** The group that every cluster has. It also keeps the registry. */
 export const FIRST_GROUP = 'default';

@@ -55,3 +55,8 @@ export function wholePartitions(range: readonly RangePart[]): readonly number[] 
     prefix === null ? (partitions ?? Array.from({ length: PARTITIONS }, (_, at) => at)) : [],
   );
 }
+
+/** Formats a partition as the rows and columns of the map name it. */
+export function formatHex(partition: number): string {
+  return `0x${partition.toString(16).padStart(2, '0')}`;
+}

@@ -2,7 +2,8 @@ import { Fragment, type ReactElement } from 'react';
 import type { ReaderList } from '../../lib/contract/schemas/readers.ts';
 import { cx } from '../ui/cx.ts';
 import { formatNumber } from '../ui/format.ts';
-import { CLIENT_STATE_LABELS } from './strings.ts';
+
+export const CLIENT_STATE_LABELS = { has: 'up to date', told: 'unconfirmed', behind: 'behind', stalled: 'stopped confirming' } as const;
 
 /** Most clients that are named per state. */
 const NAMED_MAX = 3;

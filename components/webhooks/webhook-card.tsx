@@ -11,9 +11,19 @@ import { toast } from '../ui/toast.ts';
 import { Deliveries, resultOf } from './deliveries.tsx';
 import type { Webhook } from '../../lib/contract/schemas/webhooks.ts';
 import { useConsole } from '../shell/console-provider.tsx';
-import { FORMAT_LABELS, TOPIC_LABELS } from './strings.ts';
 import { ActionsMenu } from '../shell/actions-menu.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
+
+export const FORMAT_LABELS = { json: 'JSON', slack: 'Slack' } as const;
+
+export const TOPIC_LABELS: Readonly<Record<string, string>> = {
+  entries: 'Values',
+  requests: 'Change requests',
+  rollouts: 'Rollouts',
+  policies: 'Policies',
+  rules: 'Access rules',
+  secrets: 'Reveals and refusals',
+};
 
 const STATE_LABELS = {
   active: 'Active',

@@ -6,10 +6,10 @@ import { DEFAULT_TOPICS, WEBHOOK_FORMATS, WEBHOOK_TOPICS } from '../../lib/contr
 import { Field, fieldText, NativeSelect, TextInput } from '../ui/field.tsx';
 import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
-import { FORMAT_LABELS, TOPIC_LABELS } from './strings.ts';
 import { scopeOf } from '../identity/key-state.ts';
 import { ScopeField } from '../identity/scope-field.tsx';
 import { OutageNotice } from '../shell/writes/outage-notice.tsx';
+import { TOPIC_LABELS, FORMAT_LABELS } from './webhook-card.tsx';
 
 export interface WebhookDialogProps {
   /** Null for a new webhook. */

@@ -225,3 +225,7 @@ function Part({ excerpt: { lead, changed, trail }, Tag }: { readonly excerpt: Ex
     </span>
   );
 }
+
+export function confirmDeletionLabel(namespace: string): string {
+  return `The namespace ${namespace} is protected. Type its name to confirm`;
+}

@@ -6,8 +6,7 @@ import { SignInForm } from './sign-in-form.tsx';
 import { buttonStyle } from '../../ui/button.tsx';
 import { Dialog, DialogBody } from '../../ui/dialog.tsx';
 import { useConsole } from '../console-provider.tsx';
-import { WRONG_KEY, WRONG_PASSWORD } from './strings.ts';
-import { useSignIn } from './use-sign-in.ts';
+import { useSignIn, WRONG_KEY, WRONG_PASSWORD } from './use-sign-in.ts';
 import { PasswordForm } from './password-form.tsx';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
 

@@ -4,7 +4,11 @@ import { useState } from 'react';
 import { createClient } from '../../../lib/client/create-client.ts';
 import { ConfmanError } from '../../../lib/client/errors.ts';
 import type { PasswordSignInRequest } from '../../../lib/contract/schemas/users.ts';
-import { WRONG_KEY } from './strings.ts';
+
+export const WRONG_PASSWORD = 'Wrong username or password. If you forgot it, an administrator can reset it.';
+
+export const WRONG_KEY =
+  'This cluster does not recognize that key. Check that you copied all of it, and that it has not expired or been revoked.';
 
 export interface SigningIn {
   readonly pending: boolean;
