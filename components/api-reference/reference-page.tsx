@@ -6,7 +6,6 @@ import { type MouseEvent, type ReactElement, useMemo, useState, useSyncExternalS
 import { useAddress } from '../shell/navigation/use-address.ts';
 import { paths } from '../shell/paths.ts';
 import { ResponsePanel } from './response-panel.tsx';
-import { Method } from './method.tsx';
 import { type ApiDocument, GROUPS, type Operation, findOperations, readDocument } from './openapi.ts';
 import { OperationDoc } from './operation-doc.tsx';
 import { TryPanel } from './try-panel.tsx';
@@ -22,6 +21,13 @@ import { Link } from '../ui/link.tsx';
 import { cx } from '../ui/cx.ts';
 import { NativeSelect, TextInput } from '../ui/field.tsx';
 import { ConsolePage } from '../shell/console-page.tsx';
+
+const colours: Readonly<Record<string, string>> = { GET: 'text-ink-soft', DELETE: 'text-bad', PUT: 'text-warn', POST: 'text-ok' };
+
+/** Name of an HTTP method, with a colour that shows whether it changes or deletes something. */
+function Method({ method }: { readonly method: string }): ReactElement {
+  return <span className={cx('w-12 shrink-0 font-mono text-2xs font-semibold', colours[method] ?? 'text-ink-soft')}>{method}</span>;
+}
 
 const GROUP_LABELS = {
   entries: 'Entries',

@@ -27,9 +27,9 @@ import { Comment, isByUser } from './request-timeline.tsx';
 import { type RequestProps, useRequestStep } from './use-request-step.ts';
 import type { Resolution } from '../inheritance/use-resolution.ts';
 import { SkeletonLines } from '../ui/skeleton.tsx';
-import { RevealedChanges } from './revealed-changes.tsx';
 import { isActive } from '../../lib/contract/rollouts.ts';
 import { lacksApprovers } from './next-actions.ts';
+import { InfoDialog } from '../ui/info-dialog.tsx';
 
 const ENTER_AGAIN_HINT = 'The proposed value is restricted. Enter the value to propose.';
 
@@ -265,4 +265,21 @@ export function editWarning(request: ChangeRequest): string {
     'To suggest a change, comment instead.',
   ];
   return effects.flat().join(' ');
+}
+
+interface RevealedChangesProps {
+  readonly request: ChangeRequest;
+  readonly onClose: () => void;
+}
+
+/** Fetches the restricted values of a change request, and forgets them when it closes. */
+function RevealedChanges({ request, onClose }: RevealedChangesProps): ReactElement {
+  const { data, notice } = useSnapshot(async ({ client }) => (await client.changeRequests.get(request)).data);
+  const keys = new Set(request.changes.filter(({ restricted }) => restricted === true).map(({ key }) => key));
+  const edits = data?.changes.filter(({ key }) => keys.has(key)).map((change) => editOf(data, change));
+  return (
+    <InfoDialog size="medium" title="Restricted values" onClose={onClose}>
+      {edits === undefined ? notice : <EditList namespace={request.namespace} edits={edits} />}
+    </InfoDialog>
+  );
 }

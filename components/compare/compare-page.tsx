@@ -10,8 +10,7 @@ import { EnvironmentBadge } from '../policies/environment.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { NativeSelect } from '../ui/field.tsx';
-import { type CompareAddress, compareAddress, compareFrom } from './address.ts';
-import { Comparison } from './comparison.tsx';
+import { Comparison, type ComparisonView } from './comparison.tsx';
 
 /** Page that compares two namespaces, and copies values from one to the other. */
 export function ComparePage(): ReactElement {
@@ -82,4 +81,31 @@ function Choices({ from, to, onChange }: ChoicesProps): ReactElement {
       {choice('to', to)}
     </div>
   );
+}
+
+/** Content of the comparison, which is part of its address. */
+interface CompareAddress extends ComparisonView {
+  readonly from: string | null;
+  readonly to: string | null;
+}
+
+function compareFrom(address: Pick<URLSearchParams, 'get'>): CompareAddress {
+  const named = (name: string): string | null => (address.get(name) === '' ? null : address.get(name));
+  return {
+    from: named('from'),
+    to: named('to'),
+    filter: address.get('filter') ?? '',
+    all: address.get('show') === 'all',
+    key: named('key'),
+  };
+}
+
+function compareAddress({ from, to, filter, all, key }: CompareAddress): string {
+  const fields = new URLSearchParams();
+  if (from !== null) fields.set('from', from);
+  if (to !== null) fields.set('to', to);
+  if (filter !== '') fields.set('filter', filter);
+  if (all) fields.set('show', 'all');
+  if (key !== null) fields.set('key', key);
+  return `/compare?${fields.toString().replaceAll('%2F', '/')}`;
 }

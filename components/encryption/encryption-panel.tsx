@@ -1,7 +1,7 @@
 'use client';
 
 import type { ReactElement } from 'react';
-import { useQuery } from '@tanstack/react-query';
+import { useQuery, type UseQueryOptions } from '@tanstack/react-query';
 import { encryptionWarnings, missingText } from '../../lib/contract/encryption-warnings.ts';
 import type { EncryptionStatus } from '../../lib/contract/schemas/encryption.ts';
 import { Badge } from '../ui/badge.tsx';
@@ -11,7 +11,21 @@ import { Panel } from '../ui/page.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
-import { encryptionQuery } from './queries.ts';
+import { keys } from '../shell/queries/keys.ts';
+import type { Reader } from '../shell/queries/reader.ts';
+import { fullClient } from '../../lib/client/create-client.ts';
+
+const ENCRYPTION_POLL_MS = 3000;
+
+/** Query for the encryption status. It waits for no version, so that it works on a node that is behind. */
+function encryptionQuery(reader: Reader): UseQueryOptions<EncryptionStatus> {
+  return {
+    queryKey: keys.encryption(),
+    refetchInterval: ENCRYPTION_POLL_MS,
+    staleTime: 0,
+    queryFn: async ({ signal }) => (await fullClient(reader.client).cluster.encryption({ consistency: 'eventual', signal })).data,
+  };
+}
 
 const SETUP_STEPS = [
   ['Create a key with', 'confman encryption keygen FILE'],

@@ -10,8 +10,7 @@ import { useLoadMore } from '../shell/queries/use-load-more.ts';
 import { fromFieldTime, toFieldTime } from '../audit/describe.ts';
 import { timesOf } from '../compare/sides.ts';
 import { useOrigins } from './change-origin.tsx';
-import { ChangesList } from './changes-list.tsx';
-import { changesOf } from './changes.ts';
+import { changesOf, changeTitle, type NamespaceChange } from './changes.ts';
 import { EarlierHistory } from './earlier-history.tsx';
 import { paths } from '../shell/paths.ts';
 import { useMomentText, useZoneChoice } from '../ui/time.tsx';
@@ -20,9 +19,44 @@ import { SkeletonLines } from '../ui/skeleton.tsx';
 import { changesQuery } from '../entries/queries/history.ts';
 import { PathHeader } from '../entries/path-header.tsx';
 import { VersionLine } from '../entries/version-line.tsx';
-import { Comparison } from '../compare/comparison.tsx';
+import { Comparison, type ComparisonView } from '../compare/comparison.tsx';
 import { ChangeView } from './change-view.tsx';
-import { type PastAddress, pastAddress, pastFrom } from './past-address.ts';
+import { HistoryItem, HistoryList, type Paging } from './history-list.tsx';
+import { joinTruncated } from '../../lib/kernel/truncate.ts';
+
+/** Maximum number of keys that are named. All others are only counted. */
+const NAMED = 3;
+
+interface ChangesListProps extends Paging {
+  /** Changes, the newest first. */
+  readonly changes: readonly NamespaceChange[];
+  /** Version of the selected change; null if none is selected. */
+  readonly chosen: string | null;
+  readonly hrefOf: (version: string) => string;
+  readonly onChoose: (version: string) => void;
+}
+
+/** Changes of a namespace as a timeline. Each change is a link to its diff. */
+function ChangesList({ changes, chosen, hrefOf, onChoose, ...paging }: ChangesListProps): ReactElement {
+  const isComplete = changes.at(-1)?.first.action === 'namespace.created';
+  return (
+    <HistoryList {...paging} noun="changes" end={isComplete ? null : 'Older changes are no longer kept, or there are none.'}>
+      {changes.map(({ version, first, keys }) => (
+        <HistoryItem
+          key={first.id}
+          title={changeTitle(first, keys.length)}
+          author={first.actor}
+          time={first.time}
+          side={version === chosen ? 'to' : null}
+          href={hrefOf(version)}
+          onChoose={() => onChoose(version)}
+        >
+          <span className="font-mono">{joinTruncated(keys, NAMED)}</span>
+        </HistoryItem>
+      ))}
+    </HistoryList>
+  );
+}
 
 export interface NamespaceHistoryPageProps {
   readonly namespace: string;
@@ -108,4 +142,27 @@ export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPag
       <VersionLine read={read} namespaces={[namespace]} />
     </>
   );
+}
+
+/** Version or time of a namespace's earlier state, with the view of its comparison with the current state. */
+interface PastAddress extends ComparisonView {
+  readonly at: string | null;
+}
+
+/**
+ * Reads the state and the view from an address. The open key is not called `key` there, because that name stands for the history of a key.
+ */
+function pastFrom(address: Pick<URLSearchParams, 'get'>): PastAddress {
+  const named = (name: string): string | null => (address.get(name) === '' ? null : address.get(name));
+  return { at: named('at'), filter: address.get('filter') ?? '', all: address.get('show') === 'all', key: named('open') };
+}
+
+function pastAddress(namespace: string, { at, filter, all, key }: PastAddress): string {
+  const fields = new URLSearchParams();
+  if (at !== null) fields.set('at', at);
+  if (filter !== '') fields.set('filter', filter);
+  if (all) fields.set('show', 'all');
+  if (key !== null) fields.set('open', key);
+  const query = fields.toString().replaceAll('%2F', '/').replaceAll('%3A', ':');
+  return query === '' ? paths.changes(namespace) : `${paths.changes(namespace)}?${query}`;
 }

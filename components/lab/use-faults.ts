@@ -1,12 +1,33 @@
 'use client';
 
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
+import { useMutation, useQuery, useQueryClient, queryOptions } from '@tanstack/react-query';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { LabRequest, LabState } from '../../lib/contract/schemas/cluster.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
-import { labQuery } from './queries.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
+import type { Reader } from '../shell/queries/reader.ts';
+
+/** Time limit for one node, so that a dead one does not delay the others' answers. */
+const NODE_MS = 1500;
+
+/** Query for the faults that are injected into each node; null for a node that could not be asked. Only for administrators in lab mode. */
+function labQuery(reader: Reader, nodes: readonly string[]) {
+  return queryOptions({
+    queryKey: [...keys.lab(), ...nodes],
+    queryFn: ({ signal }): Promise<readonly { readonly node: string; readonly lab: LabState | null }[]> =>
+      Promise.all(
+        nodes.map(async (node) => {
+          try {
+            return { node, lab: (await fullClient(reader.client).lab.state({ node, retry: false, timeoutMs: NODE_MS, signal })).data };
+          } catch (error) {
+            if (signal.aborted) throw error;
+            return { node, lab: null };
+          }
+        }),
+      ),
+  });
+}
 
 const SET_MS = 3_000;
 

@@ -1,14 +1,14 @@
 'use client';
 
 import type { ReactElement } from 'react';
-import { planEffect } from '../../lib/changes/rollout-text.ts';
+import { planEffect, gapLines, obstacleLines, serviceLines } from '../../lib/changes/rollout-text.ts';
 import { MAX_UNAVAILABLE_DEFAULT } from '../../lib/contract/instances.ts';
 import { planMs } from '../../lib/contract/rollouts.ts';
 import type { RolloutPlan, RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
 import { parseLimit, parseStages, planText } from '../policies/plan-input.ts';
 import { Button } from '../ui/button.tsx';
 import { Field, TextInput } from '../ui/field.tsx';
-import { RolloutCoverage } from './rollout-coverage.tsx';
+import { countOf } from '../../lib/kernel/count-of.ts';
 
 const LABELS = {
   stages: 'Stages',
@@ -98,5 +98,24 @@ export function PlanChoice({ preview, input, readOnly = false, onChange }: PlanC
         <p className="text-xs text-ink-soft">A policy requires a rollout with this plan. {planText(preview.plan)}</p>
       ) : null}
     </>
+  );
+}
+
+/** Which instances a rollout would use, and which readers it would not protect. */
+function RolloutCoverage({ preview }: { readonly preview: RolloutPreview }): ReactElement {
+  return (
+    <div className="flex flex-col gap-0.5 text-xs break-words text-ink-soft">
+      <p>{countOf(preview.instances, 'instance')} can take part in a rollout.</p>
+      <ul aria-label="Services" className="list-inside list-disc empty:hidden">
+        {serviceLines(preview).map((line) => (
+          <li key={line}>{line}</li>
+        ))}
+      </ul>
+      {[...gapLines(preview), ...obstacleLines(preview)].map((line) => (
+        <p key={line} className="font-medium text-warn first-letter:uppercase">
+          {line}.
+        </p>
+      ))}
+    </div>
   );
 }

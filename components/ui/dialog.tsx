@@ -3,10 +3,9 @@
 import { CSPProvider } from '@base-ui/react/csp-provider';
 import { Dialog as Base } from '@base-ui/react/dialog';
 import { X } from 'lucide-react';
-import { type ReactElement, type ReactNode, type RefObject, useContext, useEffect, useState } from 'react';
+import { type ReactElement, type ReactNode, type RefObject, useContext, useEffect, useState, useEffectEvent } from 'react';
 import { Button, buttonStyle } from './button.tsx';
 import { cx } from './cx.ts';
-import { useLeaveGuard } from './use-leave-guard.ts';
 import { useNonce } from './nonce.tsx';
 import { NestedDialogContext } from './nested-dialog.ts';
 
@@ -129,4 +128,27 @@ export function DialogNotices({ children }: { readonly children: ReactNode }): R
 
 export function DialogFooter({ children }: { readonly children: ReactNode }): ReactElement {
   return <footer className="flex flex-wrap items-center justify-end gap-2 border-t bg-sunken px-4 py-3">{children}</footer>;
+}
+
+/**
+ * Keeps the user on a page with unsaved input: a reload asks first, and links in dialogs open in a new tab. Back and Forward call
+ * `onTraverse` instead, in browsers with the Navigation API.
+ */
+function useLeaveGuard(isActive: boolean, onTraverse: () => void): void {
+  const traverse = useEffectEvent(onTraverse);
+  useEffect(() => {
+    if (!isActive) return;
+    const ending = new AbortController();
+    const options = { signal: ending.signal, capture: true };
+    const onNavigate = (event: Event): void => {
+      if (!event.cancelable || !('navigationType' in event) || event.navigationType !== 'traverse') return;
+      event.preventDefault();
+      traverse();
+    };
+    const onClick = ({ target }: Event): void => (target as Element).closest('[role=dialog] a[href]')?.setAttribute('target', '_blank');
+    addEventListener('beforeunload', (event) => event.preventDefault(), options);
+    addEventListener('click', onClick, options);
+    (globalThis as { readonly navigation?: EventTarget }).navigation?.addEventListener('navigate', onNavigate, options);
+    return () => ending.abort();
+  }, [isActive]);
 }

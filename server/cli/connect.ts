@@ -1,4 +1,5 @@
 /** Creates the client of a command from the settings, the defaults of a local cluster, and the versions that earlier commands have seen. */
+import { hash } from 'node:crypto';
 import { join } from 'node:path';
 import { type ConfmanClient, createClient } from '../../lib/client/create-client.ts';
 import { readFileIfAny } from '../../lib/client/node/atomic-file.ts';
@@ -11,15 +12,17 @@ import { allSettingNames } from '../libraries/config/setting-names.ts';
 import { type Resolved, resolveSettings } from '../libraries/config/sources.ts';
 import { isLoopback } from '../libraries/config/units.ts';
 import { forwardingReads } from './forward-reads.ts';
-import { followingKeyFile } from './key-file.ts';
 import { CookieJar, savedLogin } from './saved-logins.ts';
 import { historyOfToken, StateFile, stateFilePath } from './state-file.ts';
-import type { Fetch } from '../../lib/client/fetch.ts';
+import type { Fetch, FetchAnswer, FetchInit } from '../../lib/client/fetch.ts';
 import type { ClientOptions, Notice, ReadOptions, WriteOptions } from '../../lib/client/types.ts';
 import type { Values } from '../libraries/config/setting.ts';
 import type { Run } from './declaration.ts';
 import type { CommandKind } from './help/global-options.ts';
 import type { Io } from './io.ts';
+import { followFile } from '../../lib/client/node/followed-file.ts';
+import { FIRST_KEY_HEADER } from '../../lib/contract/instances.ts';
+import { INSTANCE_HEADER } from '../../lib/contract/rollouts.ts';
 
 /** Texts of the global flags by the names of their settings. */
 export type Flags = Readonly<Record<string, string>>;
@@ -190,4 +193,34 @@ function localEndpoints(cwd: string): readonly string[] {
 function localKey(endpoints: readonly string[], cwd: string): string | null {
   const local = endpoints.every((endpoint) => isLoopback(new URL(endpoint).hostname.replaceAll(/[[\]]/g, '')));
   return local ? readGeneratedSecret(join(cwd, '.confman', 'admin-key')) : null;
+}
+
+/**
+ * Wraps `fetch` so that it continues with the current content of a key file once the key in use is refused. An instance then names its
+ * first key, so that it keeps its candidate and its permit. An earlier switch would split it in two at nodes up to 0.4.0, where its open
+ * streams belong to the old key.
+ *
+ * @param onChange called when a node has accepted a new key
+ */
+function followingKeyFile(fetch: Fetch, file: string, first: string, onChange: (key: string) => void): Fetch {
+  let key = first.trim();
+  const keyInFile = followFile(file, key, (text) => /^[\x21-\x7e]+$/.exec(text.trim())?.[0] ?? null);
+  const send = async (url: string, init: FetchInit, sent: string): Promise<FetchAnswer> => {
+    const named = sent !== first.trim() && INSTANCE_HEADER in init.headers ? { [FIRST_KEY_HEADER]: hash('sha256', first.trim()) } : {};
+    return fetch(url, { ...init, headers: { ...init.headers, ...named, authorization: `Bearer ${sent}` } });
+  };
+  return async (url, init) => {
+    if (init.headers['authorization'] === undefined) return fetch(url, init);
+    const used = key;
+    const response = await send(url, init, used);
+    const next = response.status === 401 ? keyInFile() : used;
+    if (next === used) return response;
+    await response.text();
+    const retried = await send(url, init, next);
+    if (retried.status < 300 && key !== next) {
+      key = next;
+      onChange(next);
+    }
+    return retried;
+  };
 }

@@ -1,11 +1,11 @@
 /** Collects the reports of all nodes within a time limit, and remembers the last one of each. */
+import { readFileSync } from 'node:fs';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { PeerTransport } from '../peers/types.ts';
 import { packEnvelope, unpackEnvelope } from './envelope.ts';
 import { KeyExpiryWatch } from './key-expiry-watch.ts';
 import type { NodeGroups } from './node-groups.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
-import { programBuild } from './program-build.ts';
 import type { Runtime } from './runtime.ts';
 import { StallWatch } from './stall-watch.ts';
 import { assembleStatus, type KnownReport, type NodeReport, type ReplicaReport, type StatusInput } from './status.ts';
@@ -163,5 +163,14 @@ export class StatusCollector {
         ...encryptionReasons(self, encryption, state),
       ],
     };
+  }
+}
+
+/** Returns the id that the build has written beside the programs. It tells versions with the same number apart. Null if they run unbuilt. */
+function programBuild(): string | null {
+  try {
+    return readFileSync(new URL('./build-id', import.meta.url), 'utf8').trim();
+  } catch {
+    return null;
   }
 }

@@ -9,7 +9,6 @@ import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { type Hello, type PeerHandlers, PeerReplyError, type PeerTransport, type RemotePeer } from '../peers/types.ts';
 import { Bootstrap } from './bootstrap.ts';
 import { initialClusterHash } from './cluster/formation.ts';
-import { helloOf } from './hello.ts';
 import type { ReplicaHost } from './loop/host.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { IdentityManager, type NodeIdentity } from './loop/identity.ts';
@@ -333,4 +332,30 @@ export class ConsensusNode implements NodeServices {
     await this.#starting.catch(() => undefined);
     await this.#transport.stop();
   }
+}
+
+// Makes the hello that a node sends in its handshakes.
+
+/** @param claim claim of a node that asks to join a cluster */
+function helloOf(
+  options: ConsensusNodeOptions,
+  identity: NodeIdentity,
+  levels: Pick<Hello, 'levelMin' | 'levelMax'>,
+  claim: string | undefined,
+): Hello {
+  const { clusterId, lineageId, incarnation, stage, memberSince = 1 } = identity;
+  const formed = stage === 'formed';
+  return {
+    name: options.name,
+    formed,
+    clusterId,
+    lineageId,
+    incarnation,
+    listHash: options.join === null ? initialClusterHash(options.initialMembers) : null,
+    peerAddress: options.peerAddress,
+    url: options.url,
+    ...levels,
+    buildVersion: options.version,
+    ...(formed ? { memberSince } : claim === undefined ? {} : { claim }),
+  };
 }

@@ -10,10 +10,9 @@ import { useDeleteNamespace, useEditNamespace, useExport } from './use-namespace
 import { useImport } from '../../import-export/use-import.ts';
 import { type Edit, storedOf } from '../../../lib/changes/edit.ts';
 import { DeleteNamespaceDialog } from './delete-namespace-dialog.tsx';
-import { EditNamespaceDialog } from './edit-namespace-dialog.tsx';
 import { ExportDialog } from '../../import-export/export-dialog.tsx';
 import { ImportPreview } from '../../import-export/import-preview.tsx';
-import { usePolicies } from '../../policies/environment.tsx';
+import { usePolicies, ChangesIn } from '../../policies/environment.tsx';
 import { ImportSourceFields } from '../../import-export/import-source.tsx';
 import { paths } from '../../shell/paths.ts';
 import { CheckField } from '../../ui/form-fields.tsx';
@@ -28,6 +27,8 @@ import { CopyNamespace } from './copy-namespace-dialog.tsx';
 import { NewKey } from './new-key-dialog.tsx';
 import { NewService } from './new-service-dialog.tsx';
 import { CreateNamespace } from './create-namespace.tsx';
+import { Field, fieldText, TextArea, TextInput } from '../../ui/field.tsx';
+import { FormDialog } from '../../ui/form-dialog.tsx';
 
 /** An action that opens a dialog, with the entries that it concerns. */
 export type EntryAction =
@@ -166,4 +167,34 @@ function DeleteNamespace({ namespace, onClose, about }: Props & { readonly about
     router.push(paths.home);
   });
   return <DeleteNamespaceDialog about={about} pending={pending} error={error} onSubmit={() => run()} onClose={onClose} />;
+}
+
+interface EditNamespaceDialogProps {
+  readonly about: Namespace;
+  readonly pending: boolean;
+  readonly error: string | null;
+  readonly onSubmit: (about: { readonly description: string; readonly owner: string }) => void;
+  readonly onClose: () => void;
+}
+
+/** Dialog for the description and the owner of a namespace. */
+function EditNamespaceDialog({ about, pending, error, onSubmit, onClose }: EditNamespaceDialogProps): ReactElement {
+  return (
+    <FormDialog
+      where={<ChangesIn namespace={about.namespace} />}
+      title="Edit namespace"
+      submit="Save"
+      pending={pending}
+      error={error}
+      onSubmit={(form) => onSubmit({ description: fieldText(form, 'description'), owner: fieldText(form, 'owner') })}
+      onClose={onClose}
+    >
+      <Field label="What is it for? (optional)">
+        {(control) => <TextArea {...control} name="description" rows={3} maxLength={2000} defaultValue={about.description} />}
+      </Field>
+      <Field label="Who is responsible for it? (optional)">
+        {(control) => <TextInput {...control} name="owner" maxLength={200} defaultValue={about.owner} />}
+      </Field>
+    </FormDialog>
+  );
 }

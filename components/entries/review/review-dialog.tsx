@@ -1,8 +1,6 @@
 'use client';
 
 import { type ReactElement, type ReactNode, type RefObject, type SyntheticEvent, useMemo, useRef, useState } from 'react';
-import { OverlapNotice } from './overlap-notice.tsx';
-import { useRolloutOffer } from './use-rollout-offer.tsx';
 import type { RolloutPlan } from '../../../lib/contract/schemas/rollouts.ts';
 import { formatNumber } from '../../ui/format.ts';
 import { MessageField } from '../../ui/message-field.tsx';
@@ -14,7 +12,7 @@ import { Kbd } from '../../ui/kbd.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { TypedName } from '../../ui/typed-name.tsx';
 import { EditList, Effects, confirmDeletionLabel } from './edit-list.tsx';
-import type { Edit, EditBatch } from '../../../lib/changes/edit.ts';
+import { type Edit, type EditBatch, editId } from '../../../lib/changes/edit.ts';
 import { batchesOf } from '../../../lib/changes/edit-batches.ts';
 import { RolloutNotices, type RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
 import { OutageNotice } from '../../shell/writes/outage-notice.tsx';
@@ -24,6 +22,36 @@ import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { type SaveOrder, useSaveOrder } from './save-order.ts';
 import { useMinWidth } from '../../ui/use-min-width.ts';
+import { isActive } from '../../../lib/contract/rollouts.ts';
+import { paths } from '../../shell/paths.ts';
+import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
+import { Link } from '../../ui/link.tsx';
+import { PlanChoice, type PlanInput, planOf } from '../../rollouts/plan-fields.tsx';
+
+const SHOWN_MAX = 5;
+
+/** Names the open change requests that change the same entries. Rollouts have their own notice. */
+function OverlapNotice({ edits }: { readonly edits: readonly Edit[] }): ReactElement | null {
+  const ids = new Set(edits.map(editId));
+  const requests = useOpenRequests().filter(
+    ({ namespace, keys = [], rollout }) => !isActive(rollout?.state) && keys.some((key) => ids.has(editId({ namespace, key }))),
+  );
+  if (requests.length === 0) return null;
+  return (
+    <Notice look="warn" title="Open change requests change the same keys. Whichever is published second has to be merged.">
+      {requests.slice(0, SHOWN_MAX).map((request) => (
+        <Link
+          key={paths.request(request)}
+          href={paths.request(request)}
+          target="_blank"
+          className="block break-words underline underline-offset-2"
+        >
+          {request.namespace} #{request.number}: {request.title}
+        </Link>
+      ))}
+    </Notice>
+  );
+}
 
 const NAMED_MAX = 5;
 const PANE = 'scroll-thin relative flex min-h-0 flex-1 flex-col overflow-auto p-4 -outline-offset-2 *:shrink-0';
@@ -300,4 +328,36 @@ function useConfirmation({ edits, deletes, resolution }: ReviewDialogProps): {
     />
   ));
   return { guarded, unconfirmed: guarded.findIndex((namespace) => typed.get(namespace) !== namespace), fields };
+}
+
+interface RolloutOffer {
+  readonly audience: ReactElement | null;
+  /** Whether a rollout is offered beside the direct way. */
+  readonly isOptional: boolean;
+  /** True if a policy requires it, and while the plan is edited: Enter in one of its fields must not save directly. */
+  readonly isOnlyWay: boolean;
+  readonly isEdited: boolean;
+  /** null while the edited plan has a fault. */
+  readonly plan: RolloutPlan | null;
+}
+
+/** Offers a rollout where instances are connected, or a policy requires it. @param isOneBatch whether the change fits into a rollout */
+function useRolloutOffer(rollouts: RolloutPreviews, isOneBatch: boolean, locked: boolean): RolloutOffer {
+  const [input, setInput] = useState<PlanInput | null>(null);
+  const [preview] = rollouts.values();
+  if (preview === undefined || !isOneBatch || (preview.instances === 0 && !preview.required && input === null))
+    return { audience: null, isOptional: false, isOnlyWay: false, isEdited: false, plan: {} };
+  const { required } = preview;
+  const isEdited = input !== null && !required;
+  return {
+    audience: (
+      <section aria-label="Rollout" className="flex flex-col gap-1.5 rounded-md border bg-ground px-3 py-2">
+        <PlanChoice preview={preview} input={isEdited ? input : null} readOnly={locked} onChange={setInput} />
+      </section>
+    ),
+    isOptional: !required && !locked && !isEdited,
+    isOnlyWay: required || isEdited,
+    isEdited,
+    plan: isEdited ? planOf(input) : {},
+  };
 }

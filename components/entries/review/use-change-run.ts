@@ -16,7 +16,7 @@ import { changedSinceText, DELETED_SINCE } from './strings.ts';
 import { refreshAfterWrite, useSubmit } from './submit.ts';
 import type { WriteOrder } from '../../../lib/changes/write-order.ts';
 import { awaitedAmong, inWriteOrder } from './save-order.ts';
-import { revealEdits } from './reveal-edits.ts';
+import type { CoreClient } from '../../../lib/client/core-client.ts';
 
 export interface ChangeRun {
   /** Edits that are not saved yet, based on the latest known versions. */
@@ -135,4 +135,20 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
       stopped.current = true;
     },
   };
+}
+
+/** Fetches the restricted values that edits copy. It runs before the first write, so that nothing is saved without the permission. */
+async function revealEdits({ config }: CoreClient, edits: readonly Edit[]): Promise<readonly Edit[]> {
+  const revealed: Edit[] = [];
+  for (const edit of edits) {
+    if (edit.after?.restricted !== true) {
+      revealed.push(edit);
+      continue;
+    }
+    const { source, type } = edit.after;
+    const value = source === undefined ? null : (await config.getRevision(source.namespace, source.key, source.revision)).data.value;
+    if (value === null) throw new Error(`The value of ${edit.key} is restricted: replace it on its own page.`);
+    revealed.push({ ...edit, secret: true, after: { value, type } });
+  }
+  return revealed;
 }

@@ -1,15 +1,16 @@
 'use client';
 
+import { useSearchParams } from 'next/navigation';
 import { type UseInfiniteQueryResult, useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Columns3 } from 'lucide-react';
-import { type ReactElement, type ReactNode, Suspense, useCallback, useDeferredValue, useEffect, useMemo } from 'react';
+import { type ReactElement, type ReactNode, Suspense, useCallback, useDeferredValue, useEffect, useMemo, useState } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { type FirstFailure, readState } from '../../shell/reads/read-state.ts';
 import { useMay } from '../../shell/permissions.ts';
 import { formatNumber, pluralize } from '../../ui/format.ts';
 import { EntriesTable, type EntriesTableProps, EntriesTableSkeleton, type Selection } from './entries-table.tsx';
-import { COLUMN_LABELS, OPTIONAL_COLUMNS, type TableView } from './table-view.ts';
+import { COLUMN_LABELS, OPTIONAL_COLUMNS, type TableView, viewFrom, viewQuery } from './table-view.ts';
 import type { CellValue } from './value-cell.tsx';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
@@ -22,17 +23,27 @@ import { RowMenu } from './row-menu.tsx';
 import { useCellEditing } from './use-cell-editing.tsx';
 import { useActionDialog } from '../actions/use-action-dialog.tsx';
 import { VersionLine } from '../version-line.tsx';
-import { SelectedEntries } from './selected-entries.tsx';
-import { useSelection } from './use-selection.ts';
-import { useTableView } from './use-table-view.ts';
 import { inKeyOrder } from '../../../lib/contract/inheritance.ts';
 import { incrementalFilter } from '../../../lib/kernel/incremental-filter.ts';
 import { type Inherited, InheritedNotices, InheritedProvider, useInheritedIn } from '../../inheritance/inherited.tsx';
 import { usePolicies } from '../../policies/environment.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
-import { lazyPart } from '../../ui/lazy-part.ts';
+import { lazyPart, sidePart } from '../../ui/lazy-part.ts';
 import { SecretsAmong } from '../../policies/secret-masking.tsx';
 import { KeyFilter, NewKeyButton } from './toolbar.tsx';
+import type { SelectionBarProps } from './selection-bar.tsx';
+import { useDebouncedAddress } from '../../shell/navigation/use-debounced-address.ts';
+
+const SelectionBar = sidePart(async () => (await import('./selection-bar.tsx')).SelectionBar);
+
+/** Number of selected entries, and actions on them. The actions are loaded with the first selection. */
+function SelectedEntries(props: SelectionBarProps): ReactElement {
+  return (
+    <Suspense fallback={<output className="tnum text-sm font-medium text-accent">{formatNumber(props.count)} selected</output>}>
+      <SelectionBar {...props} />
+    </Suspense>
+  );
+}
 
 const LinksBar = lazyPart(async () => (await import('../../inheritance/reach.tsx')).LinksBar);
 const NoEntries = lazyPart(async () => (await import('./no-entries.tsx')).NoEntries);
@@ -251,4 +262,57 @@ function useNextPage({ hasNextPage, isFetching, fetchNextPage }: UseInfiniteQuer
     if (whole) more();
   }, [whole, more]);
   return more;
+}
+
+interface Selecting {
+  readonly selection: Selection;
+  readonly clear: () => void;
+}
+
+/** Remembers which entries of a namespace are selected. */
+function useSelection(): Selecting {
+  const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set());
+  const clear = useCallback(() => setChosen(new Set()), []);
+  const selection = useMemo(
+    (): Selection => ({
+      chosen,
+      onChoose: (keys, on) =>
+        setChosen((before) => {
+          const next = new Set(before);
+          for (const key of keys) {
+            if (on) next.add(key);
+            else next.delete(key);
+          }
+          return next;
+        }),
+    }),
+    [chosen],
+  );
+  return { selection, clear };
+}
+
+interface TableViewing {
+  readonly view: TableView;
+  readonly change: (part: Partial<TableView>) => void;
+}
+
+/** Keeps the view of a table in the address, so that it can be reopened and shared. */
+function useTableView(): TableViewing {
+  const asked = viewQuery(viewFrom(useSearchParams()));
+  const [view, setView] = useState(() => viewFrom(new URLSearchParams(asked)));
+  const [seen, setSeen] = useState(asked);
+  /**
+   * Address that was written below, until the router reports it. Any other address from the router is older, and must not replace the view.
+   */
+  const [written, setWritten] = useState<string | null>(null);
+  if (asked !== seen) {
+    setSeen(asked);
+    if (written === null) setView(viewFrom(new URLSearchParams(asked)));
+    else if (written === asked) setWritten(null);
+  }
+  useDebouncedAddress(viewQuery(view), asked, (wanted) => {
+    setWritten(wanted);
+    window.history.replaceState(null, '', `${window.location.pathname}${wanted}`);
+  });
+  return { view, change: (part) => setView((before) => ({ ...before, ...part })) };
 }

@@ -6,7 +6,7 @@ import { ConfmanError } from '../errors.ts';
 import type { Exchange, Subscription } from '../exchange.ts';
 import { Permits, type WaitReason } from '../permits.ts';
 import type { FullEntry } from '../resources/config.ts';
-import type { Conversion, ValueSchema } from '../typed-value.ts';
+import { type Conversion, type ValueSchema, convertValue } from '../typed-value.ts';
 import type { CallOptions, CloseOptions } from '../types.ts';
 import { ViewDriver } from './driver.ts';
 import { includes } from './freshness.ts';
@@ -17,7 +17,35 @@ import type { UsageReport } from './reporter.ts';
 import { Shown } from './shown.ts';
 import { type Loaded, SnapshotSource } from './source.ts';
 import type { EntryChange, Snapshot } from './state.ts';
-import { cachedValue } from './values.ts';
+
+const converted = new WeakMap<FullEntry, Conversion & { readonly value: unknown }>();
+
+/** Converts an entry, and reuses the result for as long as the entry, the schema and the parsers stay the same. */
+function cachedValue(entry: FullEntry, { schema, parseJson, parseYaml, parseNumber }: Conversion): unknown {
+  const last = converted.get(entry);
+  if (
+    last !== undefined &&
+    last.schema === schema &&
+    last.parseJson === parseJson &&
+    last.parseYaml === parseYaml &&
+    last.parseNumber === parseNumber
+  )
+    return last.value;
+  const conversion = { schema, parseJson, parseYaml, parseNumber };
+  const value = convertValue(entry, conversion);
+  freeze(value);
+  converted.set(entry, { ...conversion, value });
+  return value;
+}
+
+/** Freezes plain data, because all callers share it. */
+function freeze(root: unknown): void {
+  for (const open = [root]; open.length > 0;) {
+    const value = open.pop();
+    if (Object.isFrozen(value) || !(Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype)) continue;
+    for (const member of Object.values(Object.freeze(value as object))) open.push(member);
+  }
+}
 
 export type { SubscribeOptions };
 

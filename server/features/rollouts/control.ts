@@ -8,11 +8,12 @@ import {
   type RejectionReason,
   completePlan,
   isActive,
+  REPORT_MS,
 } from '../../../lib/contract/rollouts.ts';
 import type { RequestPublication } from '../../../lib/contract/schemas/change-requests.ts';
 import type { RolloutControl, RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
 import { historyOf } from '../../consistency/token-check.ts';
-import type { InstanceRow, RequestHead, StepBody } from '../../state/types.ts';
+import type { InstanceRow, RequestHead, StepBody, RolloutStep } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { ReadResult, WriteCall } from '../../services/call.ts';
@@ -23,7 +24,6 @@ import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { requireLevelAt } from '../../services/rules/documents.ts';
 import { reachesLevel } from '../../services/levels.ts';
-import { OVERDUE_MS, type Verdict, judgeDeparture } from './departure.ts';
 import { needsServices } from './policy.ts';
 import { hasServices } from './tally.ts';
 import { checkHealth } from './health.ts';
@@ -32,6 +32,25 @@ import { previewRollout, requireInstances, withServices } from './preview.ts';
 import { toPlan } from './status.ts';
 import type { RolloutServices } from './runtime.ts';
 import type { StagedPublisher } from '../change-requests/staged-publisher.ts';
+import type { MonotonicMs } from '../../clock/clock.ts';
+import { type Report, isFailedCheck } from './observation.ts';
+
+// Judges an instance that shuts down with a candidate by its last report. Leaving is no evidence that the candidate works.
+
+/** After this time without a report, an instance has skipped one. */
+const OVERDUE_MS = REPORT_MS * 1.5;
+
+type Verdict = Omit<Extract<RolloutStep, { kind: 'rollout-report' }>, 'kind' | 'id' | 'instance'>;
+
+/** @param isComplete whether every node has told its reports */
+function judgeDeparture({ checked }: InstanceRow, last: Report | undefined, nowMs: MonotonicMs, isComplete: boolean): Verdict {
+  const rejected = { status: 'rejected', reason: 'unhealthy', healthy: false } as const;
+  if (isFailedCheck(last?.failure)) return { ...rejected, failure: last?.failure };
+  if (last?.status !== 'accepted' || !isComplete) return { status: 'left', reason: null };
+  if (checked !== undefined) return { status: 'left', reason: null, healthy: true };
+  // A client that declares nothing names no failing check either. It skips its reports instead.
+  return nowMs - last.atMs > OVERDUE_MS ? rejected : { status: 'left', reason: null };
+}
 
 export function stagedPublisher(services: RolloutServices): StagedPublisher {
   return {

@@ -1,8 +1,8 @@
 /** Parses the command line of a node. It contains nothing but settings, so their table is the whole grammar. */
-import { closest } from './closest.ts';
 import { whoHas } from './setting-names.ts';
 import { namesOf, SettingsError } from './sources.ts';
 import type { SettingTable } from './setting.ts';
+import { editDistance } from '../../../lib/kernel/edit-distance.ts';
 
 /**
  * Parses `--name text`, `--name=text`, `--switch` and `--no-switch`, and returns the texts by the names of their settings. Lists may be
@@ -54,4 +54,17 @@ function unknownFlag(table: SettingTable, argument: string): string {
   if (owner !== null) return `unknown flag --${name}: it is a setting of ${owner}`;
   const near = closest(name, [...namesOf(table), 'config']);
   return `unknown flag --${name}${near === null ? '' : ` (did you mean --${near}?)`}`;
+}
+
+/** Returns the candidate that a misspelt word most likely means, or null if none is similar enough. */
+function closest(word: string, candidates: readonly string[]): string | null {
+  let best: string | null = null;
+  let bestDistance = Math.max(2, Math.floor(word.length / 3)) + 1;
+  for (const candidate of candidates) {
+    const distance = editDistance(word, candidate);
+    if (distance >= bestDistance) continue;
+    best = candidate;
+    bestDistance = distance;
+  }
+  return best;
 }

@@ -1,7 +1,7 @@
 /** Takes the requests of instances for permits, describes restarts to users, and releases holds. */
 import { SERVICES_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import { CONTAINS_MAX, DIGEST, PERMIT_POLL_MS, holdText } from '../../../../lib/contract/restarts.ts';
-import type { Permit, PermitRequest, Released, RestartHold, Restarts } from '../../../../lib/contract/schemas/restarts.ts';
+import type { Permit, PermitRequest, Released, RestartHold, Restarts, SourceRestarts } from '../../../../lib/contract/schemas/restarts.ts';
 import type { Call, WriteCall, WriteResult } from '../../../services/call.ts';
 import { ServiceError } from '../../../services/errors.ts';
 import { requireNamespace, requireRight } from '../../../services/guards.ts';
@@ -17,7 +17,7 @@ import type { RolloutServices } from '../runtime.ts';
 import { claimsOf } from './claims.ts';
 import { type Ask, isAsking } from './messages.ts';
 import { LISTED_MAX } from './node.ts';
-import { restartsOfSources } from './sources.ts';
+import { isActive } from '../../../../lib/contract/rollouts.ts';
 
 /** Time that the coordinator has for a renewal or a report, and for a first request, which a whole fleet may make at once. */
 const REPLY_MS = 2000;
@@ -115,4 +115,35 @@ export async function releaseHolds(
   if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace, keys: [] });
   if (data.kind !== 'holds-released') throw new TypeError(`${body.type} resulted in ${data.kind}`);
   return { ...written, data: { released: data.count } };
+}
+
+// The rollouts and holds of a consumer's sources, as far as they concern its instances. Its readers may be unable to read the sources.
+
+/** @returns the sources that have any */
+async function restartsOfSources(services: RolloutServices, call: Call, consumer: string): Promise<SourceRestarts[]> {
+  const { instances, restarts, rules, selections } = services;
+  const sources = rules.sources(consumer);
+  if (sources.length === 0) return [];
+  const [census, ...states] = await Promise.all([
+    instances.census(call, { namespace: consumer, id: null }),
+    ...sources.map(async (namespace) => {
+      const selector = { namespace, scope: null };
+      const [selection, conditions] = await Promise.all([selections.current(namespace).catch(() => null), restarts.gather(selector)]);
+      return { namespace, rollout: selection?.rollout, holds: restarts.holds(selector), conditions: conditions.instances };
+    }),
+  ]);
+  const own = [...census.connected, ...census.disconnected];
+  const [names, ownServices] = [new Set(own.map(({ name }) => name)), new Set(own.map(({ service }) => service))];
+  return states
+    .map(({ namespace, rollout, holds, conditions }): SourceRestarts => {
+      const held = holds.filter(({ service }) => ownServices.has(service));
+      return {
+        namespace,
+        rollout: isActive(rollout?.head.state) ? (rollout?.number ?? null) : null,
+        heldServices: [...new Set(held.map(({ service }) => service))],
+        failed: [...new Set(held.map(({ name }) => name))].filter((name) => names.has(name)),
+        instances: conditions.filter(({ name }) => names.has(name)),
+      };
+    })
+    .filter((source) => source.rollout !== null || source.heldServices.length > 0 || source.instances.length > 0);
 }

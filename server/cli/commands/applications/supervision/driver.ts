@@ -4,7 +4,6 @@ import { type Failure, failureText } from '../../../../../lib/contract/instances
 import { InvariantError } from '../../../../../lib/kernel/assert.ts';
 import { backoffMs } from '../../../../../lib/kernel/backoff.ts';
 import { Checks, monotonic } from './checks.ts';
-import { Readiness } from './readiness.ts';
 import { isLive } from '../../../../../lib/client/instance/evidence.ts';
 import { begin } from '../../../../../lib/client/instance/machine.ts';
 import { Runner } from '../../../../../lib/client/instance/runner.ts';
@@ -16,6 +15,41 @@ import type { Usage } from '../subscription/usage.ts';
 import type { Desired } from './desired.ts';
 import type { Supervision } from './options.ts';
 import type { ProgramEffect, Supervisor, SupervisorEvent } from '../../../../../lib/client/instance/types.ts';
+
+/** Whether a program is ready for requests, and when a load balancer that lags by `drainMs` has followed. */
+class Readiness {
+  readonly #drainMs: number;
+  #isReady = false;
+  /** The time at which the latest change has reached the load balancer. */
+  #followedAtMs = -Infinity;
+
+  constructor(drainMs: number) {
+    this.#drainMs = drainMs;
+  }
+
+  get isReady(): boolean {
+    return this.#isReady;
+  }
+
+  /** Until then, a ready program may get no requests. */
+  get joinsAtMs(): number {
+    return this.#isReady ? this.#followedAtMs : -Infinity;
+  }
+
+  /** Until then, the program may get requests. */
+  get leavesAtMs(): number {
+    return this.#isReady ? Infinity : this.#followedAtMs;
+  }
+
+  set(isReady: boolean, nowMs: number): void {
+    if (isReady !== this.#isReady) [this.#isReady, this.#followedAtMs] = [isReady, nowMs + this.#drainMs];
+  }
+
+  /** The program has exited, so there is nothing to drain. */
+  reset(): void {
+    [this.#isReady, this.#followedAtMs] = [false, -Infinity];
+  }
+}
 
 /** The program, as `run`, `render` or `agent` reaches it. */
 export interface Workload {

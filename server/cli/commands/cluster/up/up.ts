@@ -14,9 +14,22 @@ import { type UnreadyNode, untilReady } from './readiness.ts';
 import type { Values } from '../../../../libraries/config/setting.ts';
 import type { Io } from '../../../io.ts';
 import type { Run } from '../../../declaration.ts';
-import { signInLink } from './sign-in-link.ts';
 import { ensureEncrypted, ensureKeyFile } from './encryption.ts';
 import { isConfmanError } from '../../../../../lib/client/errors.ts';
+import type { SignInLink } from '../../../../../lib/contract/schemas/users.ts';
+
+const TIMEOUT_MS = 10_000;
+
+/** Asks a node for a single-use sign-in link. Null if that fails: the admin key works without it. */
+async function signInLink(nodeUrl: string, adminKey: string): Promise<string | null> {
+  try {
+    const headers = { authorization: `Bearer ${adminKey}` };
+    const response = await fetch(`${nodeUrl}/api/v1/session/links`, { method: 'POST', headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
+    return ((await response.json()) as Partial<SignInLink>).url ?? null;
+  } catch {
+    return null;
+  }
+}
 
 const readyMsMax = 120_000;
 /** How long the other nodes are waited for when one is ready. A node with a lost or damaged disk is not ready before somebody helps it. */
