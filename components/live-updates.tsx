@@ -27,7 +27,7 @@ export function LiveUpdates(): null {
   useSavesOfOtherTabs();
   useLiveEvents((event, data) => {
     if (event === 'change') invalidateChanged((data as WatchEvent).changes);
-    if (event === 'request') void queries.invalidateQueries({ queryKey: ['requests'] });
+    if (event === 'request') void queries.invalidateQueries({ queryKey: keys.requests() });
     if (event === 'moves') takeMoves(data as MovesEvent);
     if (event === 'audit') invalidateToldBy(data as AuditEvent);
   });
@@ -51,13 +51,14 @@ export function LiveUpdates(): null {
     if (action === 'message.redacted') void queries.invalidateQueries().then(() => router.refresh());
     if (action === 'config.described' && namespace !== null) {
       invalidateMatrices(queries, namespace);
-      void queries.invalidateQueries({ queryKey: ['entry', namespace] });
+      void queries.invalidateQueries({ queryKey: keys.everyEntry(namespace) });
     }
     if (action.startsWith('policy.'))
-      for (const queryKey of [keys.policies(), keys.inherited(), ['matrix'], ['requests']]) void queries.invalidateQueries({ queryKey });
+      for (const queryKey of [keys.policies(), keys.inherited(), keys.matrices(), keys.requests()])
+        void queries.invalidateQueries({ queryKey });
     if (action.startsWith('key.')) void queries.invalidateQueries({ queryKey: keys.apiKeys() });
     if (!/^(?:group|routes|move|range)\./.test(action)) return;
-    for (const queryKey of [keys.registry(), keys.moveTimes(), ['placement']]) void queries.invalidateQueries({ queryKey });
+    for (const queryKey of [keys.registry(), keys.moveTimes(), keys.placements()]) void queries.invalidateQueries({ queryKey });
   }
 
   function invalidateChanged(changes: WatchEvent['changes']): void {
@@ -70,7 +71,7 @@ export function LiveUpdates(): null {
       const here = changes.filter((change) => change.namespace === namespace);
       const changed = here.some(({ key }) => key === null) ? null : here.flatMap(({ key }) => (key === null ? [] : [key]));
       lists.changed(namespace, changed);
-      void queries.invalidateQueries({ queryKey: ['requests', 'one', namespace] });
+      void queries.invalidateQueries({ queryKey: keys.everyRequest(namespace) });
       invalidateMatrices(queries, namespace);
       if (queries.getQueryData(keys.whole(namespace)) !== undefined)
         void loadQuietly(async () => import('./entries/queries/compare.ts')).then(async ({ refreshWhole }) =>

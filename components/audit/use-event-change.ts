@@ -6,6 +6,7 @@ import type { AuditEvent, Revision } from '../../lib/contract/model.ts';
 import { revisionQuery } from './queries.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { keys } from '../shell/queries/keys.ts';
 
 /** Values before and after a change, or the reason why they cannot be shown. */
 export type Change =
@@ -31,7 +32,7 @@ function useDocumentChange({ id, action, namespace, message, newRevision, versio
   const enabled = isRule || action.startsWith('policy.');
   const revision = newRevision ?? 0;
   const { data, error } = useQuery({
-    queryKey: ['document-change', id],
+    queryKey: keys.documentChange(id),
     enabled,
     queryFn: async ({ signal }) => {
       const options = { signal, limit: 2, cursor: String(revision + 1), minVersion: version };

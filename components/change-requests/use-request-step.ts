@@ -10,6 +10,7 @@ import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import type { ChangeRequests } from '../../lib/client/resources/change-requests.ts';
 import type { Answer } from '../../lib/client/types.ts';
 import type { ChangeRequest, RequestReceipt } from '../../lib/contract/schemas/change-requests.ts';
+import { keys } from '../shell/queries/keys.ts';
 
 export type StepCall = (api: ChangeRequests) => Promise<Answer<RequestReceipt>>;
 
@@ -47,7 +48,7 @@ export function useRequestStep({ request }: RequestProps): Stepping {
       if (data.number !== number) router.push(paths.request(data));
       if (data.state === 'published' && request.state === 'open') wrote(meta, { namespace, revisions: null });
       // Previews ask every node, so the actions do not wait for them.
-      const shown = ['one', 'rollout', 'list', 'revert'].map(async (kind) => showAcknowledged(queries, ['requests', kind]));
+      const shown = ['one', 'rollout', 'list', 'revert'].map(async (kind) => showAcknowledged(queries, keys.requestsOfKind(kind)));
       await Promise.all(shown);
     },
   });

@@ -28,6 +28,7 @@ import { EncryptionPanel } from '../encryption/encryption-panel.tsx';
 import { useMayAct } from '../shell/permissions.ts';
 import { ConsolePage } from '../shell/console-page.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { keys } from '../shell/queries/keys.ts';
 
 const BackupDialog = lazyPart(async () => (await import('./backup-dialog.tsx')).BackupDialog);
 const TransferDialog = lazyPart(async () => (await import('./transfer-leadership-dialog.tsx')).TransferDialog);
@@ -48,7 +49,7 @@ function useCurrentStatus(own: ClusterStatus | null): ClusterStatus | null {
   const { client } = useConsole().reader;
   const leader = own !== null && isStalled(own, own.node) ? (firstGroup(own)?.leader ?? undefined) : undefined;
   const { data, isError } = useQuery({
-    queryKey: ['status', leader],
+    queryKey: keys.status(leader),
     queryFn: async ({ signal }) => (await fullClient(client).cluster.status({ node: leader, session: false, retry: false, signal })).data,
     enabled: leader !== undefined,
     refetchInterval: LEADER_MS,

@@ -10,6 +10,7 @@ import { setNodeBehind } from '../shell/reads/node-behind.ts';
 import { Button } from '../ui/button.tsx';
 import { toast } from '../ui/toast.ts';
 import { useHydrated } from '../ui/use-hydrated.ts';
+import { keys } from '../shell/queries/keys.ts';
 
 const BAR = 'flex shrink-0 flex-wrap items-center gap-x-3 gap-y-1 border-b border-warn/30 bg-warn-wash px-3 py-1.5 text-xs sm:px-4';
 
@@ -26,7 +27,7 @@ export function LagBar({ node, isFromLeader }: { readonly node: string; readonly
     if (isFromLeader && status !== null && hasCaughtUp(status, node, reader.client.session.token)) setNodeBehind(clusterId, null);
   }, [isFromLeader, node, status, clusterId, reader]);
   useEffect(() => {
-    const timer = setInterval(() => void queries.invalidateQueries({ queryKey: ['requests'] }, { cancelRefetch: false }), POLL_MS);
+    const timer = setInterval(() => void queries.invalidateQueries({ queryKey: keys.requests() }, { cancelRefetch: false }), POLL_MS);
     return () => clearInterval(timer);
   }, [queries]);
   const leave = useMutation({

@@ -7,6 +7,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
 import { useMay } from '../shell/permissions.ts';
 import { Link } from '../ui/link.tsx';
+import { keys } from '../shell/queries/keys.ts';
 
 const LINK = 'underline decoration-line-strong underline-offset-2';
 const REQUESTS_MAX = 200;
@@ -23,7 +24,7 @@ export function useOrigins(namespace: string, events: readonly AuditEvent[]): (v
   const publications = events.filter(({ action }) => action === 'request.published' || action === 'request.emergency');
   const newest = publications[0]?.version;
   const { data } = useQuery({
-    queryKey: ['published-requests', namespace, newest],
+    queryKey: keys.publishedRequests(namespace, newest),
     enabled: seesRequests && newest !== undefined,
     queryFn: async ({ signal }) =>
       (

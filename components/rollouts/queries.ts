@@ -4,10 +4,11 @@ import type { Answer } from '../../lib/client/types.ts';
 import type { Reader } from '../shell/queries/reader.ts';
 import { isActive } from '../../lib/contract/rollouts.ts';
 import type { Rollout, RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
+import { keys } from '../shell/queries/keys.ts';
 
 export function rolloutPreviewQuery(reader: Reader, namespace: string): UseQueryOptions<Answer<RolloutPreview>> {
   return {
-    queryKey: ['requests', 'preview', namespace],
+    queryKey: keys.rolloutPreview(namespace),
     staleTime: 0,
     queryFn: async ({ signal }) => reader.client.changeRequests.previewRollout(namespace, { ...reader.options(null), signal }),
   };
@@ -16,7 +17,7 @@ export function rolloutPreviewQuery(reader: Reader, namespace: string): UseQuery
 /** Reports of instances cause no event, so an active rollout is polled. */
 export function rolloutQuery(reader: Reader, { namespace, number }: RequestName, limit = 20): UseQueryOptions<Answer<Rollout>> {
   return {
-    queryKey: ['requests', 'rollout', namespace, number, limit],
+    queryKey: keys.rollout(namespace, number, limit),
     refetchInterval: ({ state }) => (isActive(state.data?.data.state) ? 1000 : false),
     queryFn: async ({ signal }) => reader.client.changeRequests.rollout({ namespace, number }, { ...reader.options(null), limit, signal }),
   };

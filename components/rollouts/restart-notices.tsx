@@ -13,6 +13,7 @@ import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { Button } from '../ui/button.tsx';
 import { Link } from '../ui/link.tsx';
 import { Notice } from '../ui/notice.tsx';
+import { keys } from '../shell/queries/keys.ts';
 
 const HOLDS_SHOWN_MAX = 3;
 
@@ -78,8 +79,8 @@ function HoldNotice({
   const queries = useQueryClient();
   const { mutate, isPending, error } = useMutation({
     mutationFn: async () => client.restarts.release(namespace, { service }),
-    onSuccess: async () => showAcknowledged(queries, ['readers', namespace, { restarts: true }]),
-    onSettled: () => void queries.invalidateQueries({ queryKey: ['readers', namespace] }),
+    onSuccess: async () => showAcknowledged(queries, keys.restarts(namespace)),
+    onSettled: () => void queries.invalidateQueries({ queryKey: keys.readers(namespace) }),
   });
   const release = (
     <Button size="sm" aria-disabled={isPending} aria-label={`Release ${service}`} onClick={() => (isPending ? undefined : mutate())}>

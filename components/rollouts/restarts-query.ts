@@ -3,6 +3,7 @@ import type { UseQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../lib/client/types.ts';
 import type { Restarts } from '../../lib/contract/schemas/restarts.ts';
 import type { Reader } from '../shell/queries/reader.ts';
+import { keys } from '../shell/queries/keys.ts';
 
 export const BUSY_MS = 2000;
 const IDLE_MS = 10_000;
@@ -20,7 +21,7 @@ export function isNotable(restarts: Restarts | undefined): restarts is Restarts 
  */
 export function restartsQuery({ client }: Reader, namespace: string | undefined): UseQueryOptions<Answer<Restarts>> {
   return {
-    queryKey: ['readers', namespace, { restarts: true }],
+    queryKey: keys.restarts(namespace),
     staleTime: 0,
     refetchInterval: ({ state }) => (isNotable(state.data?.data) ? BUSY_MS : IDLE_MS),
     queryFn: async ({ signal }) => client.restarts.status({ namespace, signal }),

@@ -26,7 +26,7 @@ export function Refusal({ path, message }: { readonly path: string; readonly mes
       await updatePolicy(reader, source, (policy) => ({ ...policy, sharedWith: [...new Set([...(policy.sharedWith ?? []), path])] }));
       toast({ title: `${source} is shared with ${path}` });
       await showAcknowledged(queries, keys.policies());
-      await queries.invalidateQueries({ queryKey: ['policy-preview'] });
+      await queries.invalidateQueries({ queryKey: keys.policyPreviews() });
     },
   });
   if (unshared !== undefined) {

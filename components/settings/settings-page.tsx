@@ -22,6 +22,7 @@ import { focusField } from './section.tsx';
 import { VersionLine } from '../entries/version-line.tsx';
 import { policiesQuery } from '../policies/queries.ts';
 import { lacksLeader } from '../shell/writes/write-failure.ts';
+import { keys } from '../shell/queries/keys.ts';
 
 const ROWS_MAX = 50;
 
@@ -44,7 +45,7 @@ function useNamesAt(path: string): readonly string[] {
   const { reader } = useConsole();
   const all = useNamespaceNames();
   const { data = [] } = useQuery({
-    queryKey: ['settings-namespaces', path],
+    queryKey: keys.settingsNamespaces(path),
     enabled: all === undefined,
     queryFn: async ({ signal }) => reader.client.namespaces.list({ ...reader.options(null), prefix: path, limit: 1000, signal }).all(),
   });

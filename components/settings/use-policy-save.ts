@@ -111,7 +111,7 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
       return { edited: one, error: error as Error };
     }
   };
-  const dryRuns = { queryKey: ['policy-preview', content], queryFn: async () => Promise.all(edited.map(dryRun)), gcTime: 0 };
+  const dryRuns = { queryKey: keys.policyPreview(content), queryFn: async () => Promise.all(edited.map(dryRun)), gcTime: 0 };
   const { data } = useQuery({
     ...dryRuns,
     enabled: isValid && rested === content,
@@ -160,7 +160,7 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
       setReason('');
       setTyped(new Map());
       void showAcknowledged(queries, keys.inherited());
-      for (const queryKey of [['matrix'], ['requests']]) void queries.invalidateQueries({ queryKey });
+      for (const queryKey of [keys.matrices(), keys.requests()]) void queries.invalidateQueries({ queryKey });
       toast({ title: lagging.size === 0 ? 'Settings saved' : `Settings saved, but not in force yet in ${[...lagging].join(', ')}` });
     },
     onError: () => void reload(),

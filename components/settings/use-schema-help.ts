@@ -6,6 +6,7 @@ import { isWithin } from '../../lib/contract/hierarchy.ts';
 import { currentEntries } from '../entries/queries/change.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
+import { keys } from '../shell/queries/keys.ts';
 
 const NAMESPACES_MAX = 12;
 const SUGGESTIONS_MAX = 500;
@@ -26,7 +27,7 @@ export function useSchemaHelp(path: string): SchemaHelp {
     .slice(-NAMESPACES_MAX);
   const last = names.at(-1);
   const { data } = useQuery({
-    queryKey: ['key-suggestions', last],
+    queryKey: keys.keySuggestions(last),
     enabled: last !== undefined,
     queryFn: async ({ signal }) => reader.client.config.list(last ?? '', { values: false, limit: SUGGESTIONS_MAX, signal }).page(),
   });

@@ -110,7 +110,7 @@ function usePlan({ request, onAsk, plain = false, epoch }: ChangeDialogProps): P
   const [asked, setAsked] = useState<string | null>(onAsk === null && !plain ? (request?.id ?? null) : null);
   const wanted = request !== null && asked === request.id;
   const { data, error, isFetching, refetch } = useQuery({
-    queryKey: ['shard-plan', request?.id ?? '', epoch],
+    queryKey: keys.shardPlan(request?.id ?? '', epoch),
     queryFn: async ({ signal }) => {
       if (request === null) return null;
       return (await request.ask(reader.client.shards, { dryRun: true, idempotencyKey: null, timeoutMs: CHANGE_MS, signal })).data;
@@ -155,7 +155,7 @@ function useChange(request: ShardRequest | null, done: string, onDone: () => voi
       return idempotent(request.id, async (options) => request.ask(reader.client.shards, { ...options, timeoutMs: CHANGE_MS }));
     },
     onSuccess: () => {
-      for (const queryKey of [keys.registry(), ['placement']]) void showAcknowledged(queries, queryKey);
+      for (const queryKey of [keys.registry(), keys.placements()]) void showAcknowledged(queries, queryKey);
       toast({ title: done, look: 'ok' });
       onDone();
     },

@@ -3,6 +3,7 @@ import type { Answer } from '../../lib/client/types.ts';
 import type { ReaderList } from '../../lib/contract/schemas/readers.ts';
 import type { Reader } from '../shell/queries/reader.ts';
 import { failuresOf } from '../shell/queries/retry.ts';
+import { keys } from '../shell/queries/keys.ts';
 
 /** Interval between reads, in case the event stream is lost. */
 const IDLE_MS = 30_000;
@@ -21,7 +22,7 @@ export function readersQuery(
   minVersion: string | undefined,
 ): UseQueryOptions<Answer<ReaderList>> {
   return {
-    queryKey: ['readers', namespace, key, minVersion],
+    queryKey: keys.readersOf(namespace, key, minVersion),
     queryFn: ({ client, queryKey, signal }) =>
       reader.client.readers.list(namespace, {
         ...reader.options(failuresOf(client, queryKey)),

@@ -9,6 +9,7 @@ import { lazyPart } from '../ui/lazy-part.ts';
 import { Ago } from '../ui/time.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { keys } from '../shell/queries/keys.ts';
 
 const InfoDialog = lazyPart(async () => (await import('../ui/info-dialog.tsx')).InfoDialog);
 
@@ -18,7 +19,7 @@ export function resultOf({ status, error }: WebhookDelivery): string {
 
 function Payload({ name, id }: { readonly name: string; readonly id: string }): ReactElement {
   const { webhooks } = fullClient(useConsole().reader.client);
-  const { data, error } = useQuery({ queryKey: ['webhook-payload', name, id], queryFn: async () => webhooks.payload(name, id), gcTime: 0 });
+  const { data, error } = useQuery({ queryKey: keys.webhookPayload(name, id), queryFn: async () => webhooks.payload(name, id), gcTime: 0 });
   return (
     <pre className="font-mono text-xs break-all whitespace-pre-wrap">
       {data === undefined ? (error?.message ?? 'Loading') : JSON.stringify(data.data.body, null, 2)}

@@ -8,6 +8,7 @@ import { failuresOf } from '../../shell/queries/retry.ts';
 import { type Withheld, withheldOf } from '../../../lib/contract/restricted.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { isChange } from './latest-changes.ts';
+import { keys } from '../../shell/queries/keys.ts';
 
 const CONCURRENCY = 6;
 
@@ -60,7 +61,7 @@ export function pastChangeQuery(
   time: string | undefined,
 ): UseQueryOptions<PastChange | null> {
   return {
-    queryKey: ['past-change', namespace, version],
+    queryKey: keys.pastChange(namespace, version),
     staleTime: Number.POSITIVE_INFINITY,
     queryFn: async ({ client, queryKey, signal }) => {
       const options = { ...reader.options(time === undefined ? null : failuresOf(client, queryKey)), signal };

@@ -3,6 +3,7 @@ import type { Answer } from '../../../lib/client/types.ts';
 import type { Comparison } from '../../../lib/contract/schemas/compare.ts';
 import type { Reader } from '../../shell/queries/reader.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
+import { keys } from '../../shell/queries/keys.ts';
 
 /** A window starts at a multiple of this many rows and is twice as long, so that it covers the screen. */
 export const MATRIX_STEP = 100;
@@ -21,7 +22,7 @@ export type Matrix = Answer<Comparison> & { readonly offset: number };
 export function matrixQuery(reader: Reader, namespaces: readonly string[], view: MatrixView): UseQueryOptions<Matrix> {
   const { search, differences, offset, inherited } = view;
   return {
-    queryKey: ['matrix', namespaces, view],
+    queryKey: keys.matrix(namespaces, view),
     queryFn: async ({ client, queryKey, signal }) => ({
       offset,
       ...(await reader.client.namespaces.compare(namespaces, {
@@ -40,7 +41,7 @@ export function matrixQuery(reader: Reader, namespaces: readonly string[], view:
 
 export function invalidateMatrices(queries: QueryClient, namespace: string): void {
   void queries.invalidateQueries({
-    queryKey: ['matrix'],
+    queryKey: keys.matrices(),
     predicate: ({ queryKey }) => (queryKey[1] as readonly string[]).includes(namespace) || (queryKey[2] as MatrixView).inherited === true,
   });
 }

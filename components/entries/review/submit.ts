@@ -57,7 +57,7 @@ export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
       const confirm = confirmed.find((name) => name === namespace);
       const proposal = { namespace, operations, message, draft, publication, dependsOn };
       const { receipt, replayed, failure } = await send(async (options) => openChangeRequest(client, proposal, { ...options, confirm }));
-      void showAcknowledged(queries, ['requests', 'list']);
+      void showAcknowledged(queries, keys.requestsOfKind('list'));
       // The request stays open, because its page offers the rollout again.
       if (failure !== undefined)
         toast({
@@ -125,12 +125,12 @@ async function write(
 /** Refetches everything that a write to these namespaces may have changed. */
 export function refreshAfterWrite(queries: QueryClient, namespaces: readonly string[]): void {
   for (const namespace of new Set(namespaces)) {
-    for (const family of ['entry', 'history', 'namespace', 'deleted', 'changes', 'whole', 'readers'])
-      void queries.invalidateQueries({ queryKey: [family, namespace] });
+    for (const keyOf of [keys.everyEntry, keys.everyHistory, keys.namespace, keys.deleted, keys.changes, keys.whole, keys.readers])
+      void queries.invalidateQueries({ queryKey: keyOf(namespace) });
     // A list that is not on the screen is refetched too, because the user probably returns to it.
     void queries.invalidateQueries({ queryKey: keys.entries(namespace), refetchType: 'all' });
     invalidateMatrices(queries, namespace);
   }
   for (const queryKey of [keys.namespaces(), keys.inherited()]) void queries.invalidateQueries({ queryKey });
-  void queries.invalidateQueries({ queryKey: ['requests'] });
+  void queries.invalidateQueries({ queryKey: keys.requests() });
 }

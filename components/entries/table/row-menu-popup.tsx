@@ -132,7 +132,7 @@ function useMarks({ path, entryKey: key, cells }: RowMenuProps): readonly MenuPa
       saved.push(at);
       await showAcknowledged(queries, keys.policies());
     }
-    void queries.invalidateQueries({ queryKey: ['matrix'] });
+    void queries.invalidateQueries({ queryKey: keys.matrices() });
     toast({ title: `Settings of ${targets[0] ?? path} saved` });
   };
   const secret = cells.every(({ namespace, stored }) => stored === null || isSecretKey(policyOf(namespace), key, stored.value));

@@ -4,6 +4,7 @@ import type { Answer } from '../../../lib/client/types.ts';
 import type { RequestState } from '../../../lib/contract/change-requests.ts';
 import type { ChangeRequest, RequestList, RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import type { Reader } from './reader.ts';
+import { keys } from './keys.ts';
 
 export type RequestFilter = 'waiting' | RequestState;
 
@@ -15,7 +16,7 @@ export function requestsQuery(
   filter: RequestFilter,
 ): UseInfiniteQueryOptions<ListPage, Error, InfiniteData<ListPage>, QueryKey, string | undefined> {
   return {
-    queryKey: ['requests', 'list', filter],
+    queryKey: keys.requestList(filter),
     initialPageParam: undefined,
     queryFn: async ({ pageParam, signal }) =>
       reader.client.changeRequests
@@ -38,7 +39,7 @@ export function requestQuery(
   iteration?: number,
 ): UseQueryOptions<Answer<ChangeRequest>> {
   return {
-    queryKey: ['requests', 'one', namespace, number, iteration],
+    queryKey: keys.request(namespace, number, iteration),
     queryFn: async ({ signal }) => reader.client.changeRequests.get({ namespace, number }, { ...reader.options(null), iteration, signal }),
   };
 }
@@ -46,7 +47,7 @@ export function requestQuery(
 /** Query for the latest request that reverts a published one and is not closed; null if there is none. */
 export function revertQuery(reader: Reader, { namespace, number }: RequestName): UseQueryOptions<RequestSummary | null> {
   return {
-    queryKey: ['requests', 'revert', namespace, number],
+    queryKey: keys.revert(namespace, number),
     queryFn: async ({ signal }) => {
       const listing = reader.client.changeRequests.list({ ...reader.options(null), namespace, limit: 200, signal });
       for await (const { data } of listing.pages()) {

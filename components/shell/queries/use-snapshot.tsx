@@ -6,6 +6,7 @@ import { Notice } from '../../ui/notice.tsx';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import type { Reader } from './reader.ts';
 import { useConsole } from '../console-provider.tsx';
+import { keys } from './keys.ts';
 
 export interface Snapshot<T> {
   readonly data: T | undefined;
@@ -19,7 +20,7 @@ export function useSnapshot<T>(
   placeholder: ReactElement | null = <SkeletonLines lines={3} />,
 ): Snapshot<T> {
   const { reader } = useConsole();
-  const queryKey = ['snapshot', useId()];
+  const queryKey = keys.snapshot(useId());
   const { data, error } = useQuery({ queryKey, queryFn: async () => read(reader), staleTime: 'static', gcTime: 0 });
   return {
     data,
