@@ -4,8 +4,9 @@ import { type ReactElement, useState } from 'react';
 import { usePolicies } from '../policies/environment.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
 import { pluralize } from '../ui/format.ts';
-import { TRANSFER_FORMATS, type TransferFormat, IMPORT_FORMAT_LABELS } from './parse-import.ts';
+import { IMPORT_FORMAT_LABELS } from './parse-import.ts';
 import { RadioCards } from '../ui/radio-cards.tsx';
+import { TRANSFER_FORMATS, type TransferFormat } from '../../lib/values/documents.ts';
 
 const FORMAT_HINTS = {
   json: 'Re-imports exactly',

@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import { INI_DIALECTS, type IniDialect, LIST_STYLES, type ListStyle, type Shape } from '../../lib/values/shape.ts';
 import { NativeSelect, TextInput } from '../ui/field.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
-import type { ImportFormat } from './parse-import.ts';
+import type { ImportFormat } from '../../lib/values/documents.ts';
 
 const LIST_LABELS = { label: 'Lists', none: 'One key', index: 'hosts/0', brackets: 'hosts[0]' } as const;
 

@@ -9,8 +9,9 @@ import { Field, NativeSelect, TextArea } from '../ui/field.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
 import { pluralize } from '../ui/format.ts';
 import { type TextFile, readTextFile } from './file-entries.ts';
-import { IMPORT_FORMATS, type ImportFormat, formatOfName, formatOfText, IMPORT_FORMAT_LABELS } from './parse-import.ts';
+import { IMPORT_FORMAT_LABELS } from './parse-import.ts';
 import { ImportShapeFields, type ShapedDocument } from './import-shape.tsx';
+import { IMPORT_FORMATS, type ImportFormat, formatOfName, formatOfText } from '../../lib/values/documents.ts';
 
 /** Source of an import: a document with many entries, or files with one entry each. */
 export interface ImportSource extends ShapedDocument {

@@ -5,7 +5,7 @@ import { formatNumber } from '../ui/format.ts';
 import { shapeOf } from './import-shape.tsx';
 import { type ImportSource, SOURCE_MIB_MAX, emptySource } from './import-source.tsx';
 import { fileEntries, planFiles } from './file-entries.ts';
-import { documentFault, parseDocument, IMPORT_FORMAT_LABELS } from './parse-import.ts';
+import { IMPORT_FORMAT_LABELS } from './parse-import.ts';
 import { ConfmanError } from '../../lib/client/errors.ts';
 import type { DocumentNote } from '../../lib/values/entry.ts';
 import type { Shape } from '../../lib/values/shape.ts';
@@ -13,6 +13,7 @@ import { type ImportRow, planImport } from '../../lib/changes/plan-import.ts';
 import type { Entry } from '../../lib/contract/model.ts';
 import { usePolicies } from '../policies/environment.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
+import { documentFault, parseDocument } from '../../lib/values/documents.ts';
 
 /** Pause after typing before a pasted document is read. */
 const REST_MS = 400;

@@ -334,9 +334,11 @@ export class ConsensusNode implements NodeServices {
   }
 }
 
-// Makes the hello that a node sends in its handshakes.
-
-/** @param claim claim of a node that asks to join a cluster */
+/**
+ * Makes the hello that a node sends in its handshakes.
+ *
+ * @param claim claim of a node that asks to join a cluster
+ */
 function helloOf(
   options: ConsensusNodeOptions,
   identity: NodeIdentity,

@@ -1,13 +1,13 @@
 'use client';
 
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import type { TransferFormat } from '../../import-export/parse-import.ts';
 import { exportName, writeExport } from '../../import-export/write-export.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { refreshAfterWrite } from '../review/submit.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { inSettingsTerms } from '../../policies/strings.ts';
+import type { TransferFormat } from '../../../lib/values/documents.ts';
 
 /** State of a mutation. */
 export interface MutationState<T> {

@@ -15,15 +15,17 @@ import { coveringToken, layerOf } from './merge.ts';
 import type { Snapshot } from './state.ts';
 import { parseToken } from '../../contract/token.ts';
 
-// Checks that the separate lists of a view's layers have missed no key. Pure.
-
 /** By key, the namespace that a node has resolved it from. */
 type Origins = ReadonlyMap<string, string>;
 
 const rankOf = (layers: readonly Snapshot[], namespace: string | undefined): number =>
   layers.findIndex((layer) => layer.namespace === namespace);
 
-/** Whether all layers were read at the same position of one log. */
+/**
+ * Checks that the separate lists of a view's layers have missed no key. Pure.
+ *
+ * Whether all layers were read at the same position of one log.
+ */
 function isOneState(layers: readonly Snapshot[]): boolean {
   const [token = null, ...others] = new Set(layers.map((layer) => layer.token));
   return token !== null && others.length === 0 && parseToken(token).length === 1;

@@ -104,8 +104,6 @@ export function instancesOf(type: EntryType, value: string): readonly Instance[]
   return instances.length > 0 ? instances : [plainInstance(null)];
 }
 
-// Finds numbers that have more digits than the validator's doubles hold.
-
 /** A number of a document that is validated as another one. */
 interface Inexact {
   readonly offset: number;
@@ -125,7 +123,11 @@ function decimalOf(source: string): { readonly digits: string; readonly power: n
   return { digits: all.slice(0, end).replace(/^0+/, ''), power: end === 0 ? 0 : Number(exponent) + whole.length - end };
 }
 
-/** A number such as `0.1` counts as exact, because it is the shortest way to write its double. */
+/**
+ * Finds numbers that have more digits than the validator's doubles hold.
+ *
+ * A number such as `0.1` counts as exact, because it is the shortest way to write its double.
+ */
 function inexactAt(offset: number, source: string, rounded: number): Inexact | null {
   const [written, read] = [decimalOf(source), decimalOf(String(rounded))];
   if (written === null || (written.digits === read?.digits && written.power === read.power)) return null;

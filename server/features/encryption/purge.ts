@@ -129,8 +129,6 @@ export async function purge(services: Services, call: WriteCall, order: PurgeOrd
   };
 }
 
-// Only its author sees a draft and can close it, so a purge does that for an administrator.
-
 async function draftsAmong({ reads }: Services, call: Call, namespace: string, numbers: readonly number[]): Promise<RequestHead[]> {
   const drafts: RequestHead[] = [];
   for (const number of numbers) {
@@ -140,7 +138,11 @@ async function draftsAmong({ reads }: Services, call: Call, namespace: string, n
   return drafts;
 }
 
-/** Closes drafts, except those that their authors have changed since they were read. */
+/**
+ * Only its author sees a draft and can close it, so a purge does that for an administrator.
+ *
+ * Closes drafts, except those that their authors have changed since they were read.
+ */
 async function closeDrafts(services: Services, call: WriteCall, drafts: readonly RequestHead[], key: string): Promise<void> {
   // The caller's idempotency key belongs to the purge itself.
   const each = { ...call, write: { ...call.write, idempotencyKey: null } };

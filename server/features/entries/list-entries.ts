@@ -70,8 +70,6 @@ function checkListed(namespace: string, read: ReadResult<AnswerOf<'entries'>>, i
     throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
 }
 
-// Finds the state of a namespace that was current at a version or a time.
-
 interface PointInTime {
   /** Group in whose log `index` counts. */
   readonly group: string;
@@ -85,7 +83,11 @@ function historyExpired(namespace: string, at: string, read: ReadFacts): Service
   return new ServiceError('history-expired', detail, {}, { read });
 }
 
-/** @throws ServiceError `history-expired`, or `invalid-parameter` if `at` is neither a version nor a time */
+/**
+ * Finds the state of a namespace that was current at a version or a time.
+ *
+ * @throws ServiceError `history-expired`, or `invalid-parameter` if `at` is neither a version nor a time
+ */
 async function resolvePointInTime(services: Services, call: Call, namespace: string, at: string): Promise<PointInTime> {
   const time = InstantText.safeParse(at);
   if (time.success) {

@@ -14,14 +14,13 @@ import { ServiceError } from '../../services/errors.ts';
 import { revealRequired, type RevealAudit } from '../../services/reveal-permission.ts';
 import type { ValueName } from './redact.ts';
 
-// Collects refused reads of restricted values for the audit log, within limits that no client can exceed.
-
 const WINDOW_MS = 3_600_000;
 /** Most keys that are recorded per caller and window. */
 const KEYS_MAX = 20;
 const CALLERS_MAX = 10_000;
 const BUFFER_MAX = 10_000;
 
+/** Collects refused reads of restricted values for the audit log, within limits that no client can exceed. */
 class RefusalAudit {
   /** Events that wait for a flush. */
   readonly buffer: AuditedRead[] = [];

@@ -35,14 +35,16 @@ import type { StagedPublisher } from '../change-requests/staged-publisher.ts';
 import type { MonotonicMs } from '../../clock/clock.ts';
 import { type Report, isFailedCheck } from './observation.ts';
 
-// Judges an instance that shuts down with a candidate by its last report. Leaving is no evidence that the candidate works.
-
 /** After this time without a report, an instance has skipped one. */
 const OVERDUE_MS = REPORT_MS * 1.5;
 
 type Verdict = Omit<Extract<RolloutStep, { kind: 'rollout-report' }>, 'kind' | 'id' | 'instance'>;
 
-/** @param isComplete whether every node has told its reports */
+/**
+ * Judges an instance that shuts down with a candidate by its last report. Leaving is no evidence that the candidate works.
+ *
+ * @param isComplete whether every node has told its reports
+ */
 function judgeDeparture({ checked }: InstanceRow, last: Report | undefined, nowMs: MonotonicMs, isComplete: boolean): Verdict {
   const rejected = { status: 'rejected', reason: 'unhealthy', healthy: false } as const;
   if (isFailedCheck(last?.failure)) return { ...rejected, failure: last?.failure };

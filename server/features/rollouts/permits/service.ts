@@ -117,9 +117,11 @@ export async function releaseHolds(
   return { ...written, data: { released: data.count } };
 }
 
-// The rollouts and holds of a consumer's sources, as far as they concern its instances. Its readers may be unable to read the sources.
-
-/** @returns the sources that have any */
+/**
+ * The rollouts and holds of a consumer's sources, as far as they concern its instances. Its readers may be unable to read the sources.
+ *
+ * @returns the sources that have any
+ */
 async function restartsOfSources(services: RolloutServices, call: Call, consumer: string): Promise<SourceRestarts[]> {
   const { instances, restarts, rules, selections } = services;
   const sources = rules.sources(consumer);
