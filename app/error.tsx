@@ -1,7 +1,7 @@
 'use client';
 
 import type { ReactElement } from 'react';
-import { PAGE_FAILURE_HINT } from '@/components/shell/strings.ts';
+import { PAGE_FAILURE_HINT } from '@/components/shell/labels.ts';
 
 /**
  * Page that is shown after an error. It keeps drafts, and can try again. It imports only texts, because it is part of every first load.

@@ -1,7 +1,7 @@
 'use client';
 
 import type { ReactElement } from 'react';
-import { PAGE_FAILURE_HINT } from '@/components/shell/strings.ts';
+import { PAGE_FAILURE_HINT } from '@/components/shell/labels.ts';
 import './globals.css';
 
 /** Page that is shown if even the layout has failed. It depends on nothing else. */

@@ -21,7 +21,7 @@ import { usePathname, useRouter } from 'next/navigation';
 import { type ReactElement, useDeferredValue } from 'react';
 import { MASK } from './policies/secret-masking.tsx';
 import { snippetOf } from './search/snippet.ts';
-import { ANY_NODE, READ_MODE_LABELS, THEME_LABELS, ZONE_LABELS } from './shell/navigation/strings.ts';
+import { ANY_NODE, READ_MODE_LABELS, THEME_LABELS, ZONE_LABELS } from './shell/navigation/preference-labels.ts';
 import { namespaceOfPath, paths } from './shell/paths.ts';
 import { type Command, type CommandGroup, CommandPalette } from './shell/navigation/command-palette.tsx';
 import { iconOf } from './shell/navigation/nav-icons.ts';

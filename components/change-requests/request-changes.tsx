@@ -3,7 +3,7 @@
 import { Ellipsis, MessageSquare, Pencil, X, Eye } from 'lucide-react';
 import { type ReactElement, type ReactNode, useState } from 'react';
 import { SchemaHint } from '../entries/editor/schema-hint.tsx';
-import { DELETED_SINCE } from '../entries/review/strings.ts';
+import { DELETED_SINCE } from '../entries/review/edit-messages.ts';
 import { afterSteps } from '../shell/writes/after-steps.ts';
 import { useSnapshot } from '../shell/queries/use-snapshot.tsx';
 import { useConsole } from '../shell/console-provider.tsx';

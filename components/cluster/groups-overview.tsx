@@ -7,8 +7,8 @@ import { cx } from '../ui/cx.ts';
 import { formatNumber } from '../ui/format.ts';
 import { Table, Td, Th } from '../ui/table.tsx';
 import { isFresh } from '../shell/live/cluster-summary.ts';
-import { NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from './strings.ts';
-import { lagText } from '../shell/reads/strings.ts';
+import { NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from './node-labels.ts';
+import { lagText } from '../shell/reads/format-freshness.ts';
 
 export interface GroupsOverviewProps {
   readonly status: ClusterStatus;

@@ -14,7 +14,7 @@ import { Button } from '../ui/button.tsx';
 import { sidePart } from '../ui/lazy-part.ts';
 import { OnDemand } from '../ui/on-demand.tsx';
 import { HealthDot, VERDICT_LABELS } from './health-dot.tsx';
-import { commitLagText } from '../shell/reads/strings.ts';
+import { commitLagText } from '../shell/reads/format-freshness.ts';
 import { summarize } from '../shell/live/cluster-summary.ts';
 
 const LagBar = sidePart(async () => (await import('./lag-bar.tsx')).LagBar);

@@ -7,9 +7,9 @@ import { cx } from '../ui/cx.ts';
 import { Table, Td, Th } from '../ui/table.tsx';
 import { bytesText } from './format-units.ts';
 import { isFresh } from '../shell/live/cluster-summary.ts';
-import { NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from './strings.ts';
+import { NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from './node-labels.ts';
 import { ActionsMenu } from '../shell/actions-menu.tsx';
-import { lagText } from '../shell/reads/strings.ts';
+import { lagText } from '../shell/reads/format-freshness.ts';
 import { durationText, latencyText } from '../../lib/kernel/duration-text.ts';
 
 export type NodeAction = 'lead' | 'role' | 'replace' | 'remove';

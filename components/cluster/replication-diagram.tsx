@@ -14,9 +14,9 @@ import {
   WIDE,
   layoutReplication,
 } from './replication-layout.ts';
-import { NODE_STATE_LABELS, REPLICA_ROLE_LABELS, formatList, NO_LEADER } from './strings.ts';
+import { NODE_STATE_LABELS, REPLICA_ROLE_LABELS, formatList, NO_LEADER } from './node-labels.ts';
 import { latencyText } from '../../lib/kernel/duration-text.ts';
-import { lagText } from '../shell/reads/strings.ts';
+import { lagText } from '../shell/reads/format-freshness.ts';
 
 const CELL_LABELS = {
   applied: 'applied: reads return it',

@@ -9,8 +9,8 @@ import { Link } from '../ui/link.tsx';
 import type { PopupProps } from '../ui/on-demand.tsx';
 import { Popover } from '../ui/popover.tsx';
 import { summarize } from '../shell/live/cluster-summary.ts';
-import { leadershipText, NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from './strings.ts';
-import { lagText } from '../shell/reads/strings.ts';
+import { leadershipText, NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from './node-labels.ts';
+import { lagText } from '../shell/reads/format-freshness.ts';
 import { ReadSettings } from '../shell/reads/read-settings.tsx';
 import { outageText } from '../shell/writes/outage-text.ts';
 

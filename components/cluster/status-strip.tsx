@@ -2,12 +2,12 @@
 
 import type { ReactElement } from 'react';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
-import { lagText } from '../shell/reads/strings.ts';
+import { lagText } from '../shell/reads/format-freshness.ts';
 import { formatNumber } from '../ui/format.ts';
 import { ageText } from '../ui/time.tsx';
 import { cx } from '../ui/cx.ts';
 import { type NodeSummary, summarize } from '../shell/live/cluster-summary.ts';
-import { leadershipText, NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from './strings.ts';
+import { leadershipText, NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from './node-labels.ts';
 import { outageText } from '../shell/writes/outage-text.ts';
 import { LagChart, type LagSample } from './lag-chart.tsx';
 

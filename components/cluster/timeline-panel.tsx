@@ -8,7 +8,7 @@ import { actionText } from '../audit/describe.ts';
 import { formatNumber } from '../ui/format.ts';
 import { Ago, Moment } from '../ui/time.tsx';
 import { cx } from '../ui/cx.ts';
-import { formatList } from './strings.ts';
+import { formatList } from './node-labels.ts';
 import { type TimelineItem, timelineOf } from './timeline.ts';
 import { Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';

@@ -5,7 +5,7 @@ import type { ReactElement } from 'react';
 import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
 import { toast } from '../ui/toast.ts';
 import { useConsole } from '../shell/console-provider.tsx';
-import { NO_LEADER } from './strings.ts';
+import { NO_LEADER } from './node-labels.ts';
 import { writeFailure } from '../shell/writes/write-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 

@@ -11,7 +11,7 @@ import { Ago } from '../ui/time.tsx';
 import { Button, buttonStyle } from '../ui/button.tsx';
 import { Link } from '../ui/link.tsx';
 import type { ComparedRow } from '../../lib/changes/promotion.ts';
-import { TYPE_LABELS } from '../entries/strings.ts';
+import { TYPE_LABELS } from '../entries/labels.ts';
 import { type Sides, renamedHint } from './sides.ts';
 import { StateTag } from './state-tag.tsx';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';

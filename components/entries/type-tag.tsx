@@ -1,7 +1,7 @@
 import { Braces, Hash, ListTree, ToggleLeft, Type } from 'lucide-react';
 import type { ReactElement } from 'react';
 import type { EntryType } from '../../lib/contract/model.ts';
-import { TYPE_LABELS } from './strings.ts';
+import { TYPE_LABELS } from './labels.ts';
 
 const icons = { text: Type, json: Braces, yaml: ListTree, number: Hash, boolean: ToggleLeft } as const;
 

@@ -21,7 +21,7 @@ import { SkeletonLines } from '../ui/skeleton.tsx';
 import { toast } from '../ui/toast.ts';
 import { type PastChange, currentEntries, pastChangeQuery } from '../entries/queries/change.ts';
 import type { Reader } from '../shell/queries/reader.ts';
-import { changedSinceText, DELETED_SINCE, revertMessage } from '../entries/review/strings.ts';
+import { changedSinceText, DELETED_SINCE, revertMessage } from '../entries/review/edit-messages.ts';
 import { changeTitle } from './changes.ts';
 
 export interface ChangeViewProps {

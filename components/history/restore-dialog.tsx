@@ -3,7 +3,7 @@
 import { type ReactElement, Suspense, useState } from 'react';
 import { type Edit, storedOf } from '../../lib/changes/edit.ts';
 import { formatNumber } from '../ui/format.ts';
-import { TYPE_LABELS } from '../entries/strings.ts';
+import { TYPE_LABELS } from '../entries/labels.ts';
 import { planRestore } from './restore-plan.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
 import type { Revision } from '../../lib/contract/model.ts';

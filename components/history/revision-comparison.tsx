@@ -11,7 +11,7 @@ import { NativeSelect } from '../ui/field.tsx';
 import { formatNumber } from '../ui/format.ts';
 import { Notice } from '../ui/notice.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
-import { TYPE_LABELS } from '../entries/strings.ts';
+import { TYPE_LABELS } from '../entries/labels.ts';
 import type { Pair } from './restore-plan.ts';
 import { PurgedNotice } from '../restricted/purged.tsx';
 import { RestrictedValue } from '../restricted/restricted-value.tsx';

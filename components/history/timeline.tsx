@@ -7,7 +7,7 @@ import { Ago } from '../ui/time.tsx';
 import type { Pair, Source } from './restore-plan.ts';
 import { RevisionValue } from '../entries/revision-value.tsx';
 import { HistoryItem, HistoryList, type Paging } from './history-list.tsx';
-import { TYPE_LABELS } from '../entries/strings.ts';
+import { TYPE_LABELS } from '../entries/labels.ts';
 
 const SOURCE_LABELS = { console: 'console', cli: 'command line', sdk: 'client library', api: 'the API' } as const;
 

@@ -10,7 +10,7 @@ import { RoleChoice } from './role-choice.tsx';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
 import { scopeOf } from './key-state.ts';
-import { GROUPS_HINT } from './strings.ts';
+import { GROUPS_HINT } from './groups-hint.ts';
 import { ScopeField } from './scope-field.tsx';
 import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 

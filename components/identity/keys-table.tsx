@@ -2,7 +2,7 @@ import { Ban } from 'lucide-react';
 import type { ReactElement } from 'react';
 import type { ApiKey } from '../../lib/contract/model.ts';
 import { grantLines } from '../shell/grant-lines.ts';
-import { ROLE_LABELS } from '../shell/strings.ts';
+import { ROLE_LABELS } from '../shell/labels.ts';
 import { Ago, Moment } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';

@@ -1,5 +1,5 @@
 import type { ReactElement } from 'react';
-import { ROLE_LABELS } from '../shell/strings.ts';
+import { ROLE_LABELS } from '../shell/labels.ts';
 import { RadioCards, type RadioCardsProps } from '../ui/radio-cards.tsx';
 
 const TEXTS = {

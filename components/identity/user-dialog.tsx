@@ -4,7 +4,7 @@ import type { ReactElement } from 'react';
 import type { LocalUser, ResetUserRequest } from '../../lib/contract/schemas/users.ts';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
-import { GROUPS_HINT } from './strings.ts';
+import { GROUPS_HINT } from './groups-hint.ts';
 import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 export interface UserDialogProps {

@@ -4,7 +4,7 @@ import { type ReactElement, useState } from 'react';
 import { usePolicies } from '../policies/environment.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
 import { pluralize } from '../ui/format.ts';
-import { IMPORT_FORMAT_LABELS } from './parse-import.ts';
+import { IMPORT_FORMAT_LABELS } from './format-labels.ts';
 import { RadioCards } from '../ui/radio-cards.tsx';
 import { TRANSFER_FORMATS, type TransferFormat } from '../../lib/values/documents.ts';
 

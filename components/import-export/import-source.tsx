@@ -9,7 +9,7 @@ import { Field, NativeSelect, TextArea } from '../ui/field.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
 import { pluralize } from '../ui/format.ts';
 import { type TextFile, readTextFile } from './file-entries.ts';
-import { IMPORT_FORMAT_LABELS } from './parse-import.ts';
+import { IMPORT_FORMAT_LABELS } from './format-labels.ts';
 import { ImportShapeFields, type ShapedDocument } from './import-shape.tsx';
 import { IMPORT_FORMATS, type ImportFormat, formatOfName, formatOfText } from '../../lib/values/documents.ts';
 

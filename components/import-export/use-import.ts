@@ -5,7 +5,7 @@ import { formatNumber } from '../ui/format.ts';
 import { shapeOf } from './import-shape.tsx';
 import { type ImportSource, SOURCE_MIB_MAX, emptySource } from './import-source.tsx';
 import { fileEntries, planFiles } from './file-entries.ts';
-import { IMPORT_FORMAT_LABELS } from './parse-import.ts';
+import { IMPORT_FORMAT_LABELS } from './format-labels.ts';
 import { ConfmanError } from '../../lib/client/errors.ts';
 import type { DocumentNote } from '../../lib/values/entry.ts';
 import type { Shape } from '../../lib/values/shape.ts';

@@ -2,7 +2,7 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { type ReactElement, Suspense, useState } from 'react';
-import { NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from '../cluster/strings.ts';
+import { NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from '../cluster/node-labels.ts';
 import { firstGroup, isFresh } from '../shell/live/cluster-summary.ts';
 import { FaultTable } from './fault-table.tsx';
 import { PlanForm, whyNot } from './plan-form.tsx';

@@ -21,7 +21,7 @@ import type { PolicyDrafts } from './use-policy-drafts.ts';
 import type { Preview } from './use-policy-save.ts';
 import { useSchemaHelp } from './use-schema-help.ts';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
-import { inSettingsTerms } from '../policies/strings.ts';
+import { inSettingsTerms } from '../policies/settings-terms.ts';
 import { focusField, Section } from './section.tsx';
 import { OwnRuleButton, requiredAbove } from './inherited-rules.tsx';
 

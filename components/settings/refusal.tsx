@@ -12,7 +12,7 @@ import { Button } from '../ui/button.tsx';
 import { Link } from '../ui/link.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { toast } from '../ui/toast.ts';
-import { inSettingsTerms } from '../policies/strings.ts';
+import { inSettingsTerms } from '../policies/settings-terms.ts';
 import { isWithin } from '../../lib/contract/hierarchy.ts';
 
 /** Why the policy of a path is refused. If a source has to change first, it offers that step. */

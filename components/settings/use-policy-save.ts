@@ -14,7 +14,7 @@ import { pluralize } from '../ui/format.ts';
 import { toast } from '../ui/toast.ts';
 import type { EditedPolicy, PolicyDrafts } from './use-policy-drafts.ts';
 import { truncateList } from '../../lib/kernel/truncate.ts';
-import { inSettingsTerms } from '../policies/strings.ts';
+import { inSettingsTerms } from '../policies/settings-terms.ts';
 
 /** Pause in typing before a dry run. */
 const REST_MS = 400;

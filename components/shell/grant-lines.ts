@@ -1,5 +1,5 @@
 import type { Role } from '../../lib/contract/model.ts';
-import { ROLE_LABELS } from './strings.ts';
+import { ROLE_LABELS } from './labels.ts';
 
 /** One line for each distinct grant. */
 export function grantLines(grants: readonly { readonly role: Role; readonly scope: readonly string[] | null }[]): readonly string[] {

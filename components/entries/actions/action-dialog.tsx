@@ -5,7 +5,7 @@ import { type ReactElement, useMemo, useState } from 'react';
 import { pluralize } from '../../ui/format.ts';
 import { Review } from '../review/review.tsx';
 import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
-import { DELETE_LEAD, deleteLabel, deleteTitle } from './strings.ts';
+import { DELETE_LEAD, deleteLabel, deleteTitle } from './action-messages.ts';
 import { useDeleteNamespace, useEditNamespace, useExport } from './use-namespace-actions.ts';
 import { useImport } from '../../import-export/use-import.ts';
 import { type Edit, storedOf } from '../../../lib/changes/edit.ts';

@@ -18,7 +18,7 @@ import { isKey, isNamespace, keyFault, namespaceFault } from '../../../lib/contr
 import { isOwnKey, isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { keys } from '../../shell/queries/keys.ts';
-import { UNMASKED_WARNING, UNRESTRICTED_COPY_WARNING } from './strings.ts';
+import { UNMASKED_WARNING, UNRESTRICTED_COPY_WARNING } from './action-messages.ts';
 import { LATEST } from '../../shell/queries/reader.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 

@@ -19,7 +19,7 @@ import { isRestrictedKey, type PolicyContent } from '../../../lib/contract/polic
 import { isSecretKey, masksAmong } from '../../../lib/contract/secrets.ts';
 import { unlessMissing } from '../queries/change.ts';
 import { keys } from '../../shell/queries/keys.ts';
-import { NAMESPACE_EXISTS, UNMASKED_WARNING, UNRESTRICTED_COPY_WARNING } from './strings.ts';
+import { NAMESPACE_EXISTS, UNMASKED_WARNING, UNRESTRICTED_COPY_WARNING } from './action-messages.ts';
 import { reachText } from '../../../lib/contract/reach-text.ts';
 import { LATEST, type Reader } from '../../shell/queries/reader.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
@@ -27,7 +27,7 @@ import type { AnswerMeta } from '../../../lib/client/types.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { Policy } from '../../../lib/contract/schemas/policies.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
-import { inSettingsTerms } from '../../policies/strings.ts';
+import { inSettingsTerms } from '../../policies/settings-terms.ts';
 
 const IS_SOURCE = 'Other namespaces inherit from this one, so it cannot be renamed. Duplicate it, and link them to the copy.';
 const UNDER_REVIEW = 'A namespace cannot be renamed from or to a path that requires approval or rollouts. Duplicate it instead.';

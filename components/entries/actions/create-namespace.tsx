@@ -8,7 +8,7 @@ import { refreshAfterWrite } from '../review/submit.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { LATEST } from '../../shell/queries/reader.ts';
-import { NAMESPACE_EXISTS } from './strings.ts';
+import { NAMESPACE_EXISTS } from './action-messages.ts';
 
 export interface CreateNamespaceProps {
   /** Path below which it is created, unless the user changes that. */

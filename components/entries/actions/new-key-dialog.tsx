@@ -11,7 +11,7 @@ import { CheckField, NameField } from '../../ui/form-fields.tsx';
 import { ENTRY_TYPES, type EntryType } from '../../../lib/contract/model.ts';
 import { isKey, keyFault } from '../../../lib/contract/names.ts';
 import { suggestType } from '../../../lib/values/suggest-type.ts';
-import { TYPE_LABELS } from '../strings.ts';
+import { TYPE_LABELS } from '../labels.ts';
 import { paths } from '../../shell/paths.ts';
 import { cx } from '../../ui/cx.ts';
 import { Link } from '../../ui/link.tsx';

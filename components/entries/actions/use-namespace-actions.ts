@@ -6,7 +6,7 @@ import { keys } from '../../shell/queries/keys.ts';
 import { refreshAfterWrite } from '../review/submit.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
-import { inSettingsTerms } from '../../policies/strings.ts';
+import { inSettingsTerms } from '../../policies/settings-terms.ts';
 import type { TransferFormat } from '../../../lib/values/documents.ts';
 
 /** State of a mutation. */

@@ -3,7 +3,7 @@ import type { EntryType } from '../../../lib/contract/model.ts';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { formatNumber } from '../../ui/format.ts';
-import { TYPE_LABELS } from '../strings.ts';
+import { TYPE_LABELS } from '../labels.ts';
 import type { ConflictPart, MergeChoice } from './merge.ts';
 
 const SIDE_LABELS = { theirs: 'Theirs', mine: 'Mine' } as const;

@@ -12,7 +12,7 @@ import { parseToken } from '../../../lib/contract/token.ts';
 import { useLive } from '../../shell/live/live-provider.tsx';
 import { Secret } from '../../policies/secret.tsx';
 import { DiffView } from '../../ui/editor/diff-view.tsx';
-import { TYPE_LABELS } from '../strings.ts';
+import { TYPE_LABELS } from '../labels.ts';
 
 export interface DraftNoticesProps {
   readonly readOnly: boolean;

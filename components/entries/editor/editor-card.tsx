@@ -3,8 +3,8 @@
 import { Check, TriangleAlert, WandSparkles } from 'lucide-react';
 import { type ReactElement, useEffect, useRef, useState } from 'react';
 import type { ValueFault } from '../../../lib/values/fault.ts';
-import { problemAtLine } from '../review/strings.ts';
-import { TYPE_LABELS } from '../strings.ts';
+import { problemAtLine } from '../review/edit-messages.ts';
+import { TYPE_LABELS } from '../labels.ts';
 import { AllowedSelect } from './allowed-values.tsx';
 import { Button } from '../../ui/button.tsx';
 import { TextInput } from '../../ui/field.tsx';

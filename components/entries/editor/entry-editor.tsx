@@ -1,7 +1,7 @@
 'use client';
 
 import { type ReactElement, type ReactNode, useEffect, useMemo, useState } from 'react';
-import { TYPE_LABELS } from '../strings.ts';
+import { TYPE_LABELS } from '../labels.ts';
 import { useSchemaFault } from './schema-hint.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { useValueFocus } from './focus-value.ts';

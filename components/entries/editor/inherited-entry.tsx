@@ -14,7 +14,7 @@ import { Button, buttonStyle } from '../../ui/button.tsx';
 import { CodeEditor } from '../../ui/editor/code-editor.tsx';
 import { Link } from '../../ui/link.tsx';
 import { Ago } from '../../ui/time.tsx';
-import { TYPE_LABELS } from '../strings.ts';
+import { TYPE_LABELS } from '../labels.ts';
 import { useCellEditing } from '../table/use-cell-editing.tsx';
 import { OtherEnvironments } from './entry-details.tsx';
 

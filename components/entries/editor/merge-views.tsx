@@ -7,7 +7,7 @@ import { Tabs } from '../../ui/tabs.tsx';
 import type { ValueFault } from '../../../lib/values/fault.ts';
 import { CodeEditor } from '../../ui/editor/code-editor.tsx';
 import { DiffView } from '../../ui/editor/diff-view.tsx';
-import { problemAtLine } from '../review/strings.ts';
+import { problemAtLine } from '../review/edit-messages.ts';
 import type { Draft } from './draft.ts';
 import type { Merge } from './use-merge.ts';
 

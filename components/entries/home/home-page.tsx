@@ -23,7 +23,7 @@ import { namespacesQuery } from '../../shell/queries/namespaces.ts';
 import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
 import { useMay } from '../../shell/permissions.ts';
 import { useActionDialog } from '../actions/use-action-dialog.tsx';
-import { NOTHING_READABLE } from '../strings.ts';
+import { NOTHING_READABLE } from '../labels.ts';
 import { VersionFooter } from '../../shell/console-page.tsx';
 
 type ConfigHomeProps = Pick<ServiceCardsProps, 'Activity'> & { readonly attention: ReactNode; readonly offer: ReactNode };

@@ -16,7 +16,7 @@ import { type Content, type Edit, type EditBatch, changesNothing } from '../../.
 import { byNamespace } from '../../../lib/changes/edit-batches.ts';
 import type { ShownEdit } from '../../inheritance/resolve-edits.ts';
 import type { Resolution } from '../../inheritance/use-resolution.ts';
-import { TYPE_LABELS } from '../strings.ts';
+import { TYPE_LABELS } from '../labels.ts';
 import { type Excerpt, excerptsOf } from './excerpt.ts';
 import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
 import { PurgedTag } from '../../restricted/purged.tsx';

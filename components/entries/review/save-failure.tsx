@@ -1,11 +1,11 @@
 import type { ReactElement, ReactNode } from 'react';
 import type { EntryType, Role } from '../../../lib/contract/model.ts';
-import { ROLE_LABELS } from '../../shell/strings.ts';
+import { ROLE_LABELS } from '../../shell/labels.ts';
 import { Button } from '../../ui/button.tsx';
 import { Notice } from '../../ui/notice.tsx';
-import { TYPE_LABELS } from '../strings.ts';
+import { TYPE_LABELS } from '../labels.ts';
 import { type SaveOutcome, canRetry } from './save-outcome.ts';
-import { problemAtLine } from './strings.ts';
+import { problemAtLine } from './edit-messages.ts';
 
 export interface SaveFailureProps {
   readonly outcome: Extract<SaveOutcome, { kind: 'refused' | 'unknown' }>;

@@ -3,7 +3,7 @@ import { undoEdits } from '../../../lib/changes/edit-batches.ts';
 import { pluralize } from '../../ui/format.ts';
 import { toast } from '../../ui/toast.ts';
 import { openReview } from './proposal.ts';
-import { revertMessage } from './strings.ts';
+import { revertMessage } from './edit-messages.ts';
 
 /** Announces a save, and offers to undo it. */
 export function toastSaved(all: readonly SavedBatch[], title?: string, undoable = true): void {

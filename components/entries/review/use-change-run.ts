@@ -12,7 +12,7 @@ import { operationOf } from '../../../lib/changes/operation.ts';
 import { currentEntries } from '../queries/change.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import type { Proposal } from './proposal.ts';
-import { changedSinceText, DELETED_SINCE } from './strings.ts';
+import { changedSinceText, DELETED_SINCE } from './edit-messages.ts';
 import { refreshAfterWrite, useSubmit } from './submit.ts';
 import type { WriteOrder } from '../../../lib/changes/write-order.ts';
 import { awaitedAmong, inWriteOrder } from './save-order.ts';

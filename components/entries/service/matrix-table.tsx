@@ -6,7 +6,7 @@ import type { ComparedRow } from '../../../lib/contract/schemas/compare.ts';
 import { MATRIX_STEP, type Matrix } from '../queries/matrix.ts';
 import { EnvironmentBadge, useNeedsApproval } from '../../policies/environment.tsx';
 import { leafOf } from '../../../lib/changes/stages.ts';
-import { TYPE_LABELS } from '../strings.ts';
+import { TYPE_LABELS } from '../labels.ts';
 import { SecretsAmong } from '../../policies/secret-masking.tsx';
 import { type CellEditing, type CellValue, ValueCell } from '../table/value-cell.tsx';
 import { PendingChange, type Proposals, useProposals } from '../table/proposals.tsx';

@@ -10,7 +10,7 @@ import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
 import { environmentsOf } from '../../../lib/changes/stages.ts';
 import { paths } from '../../shell/paths.ts';
-import { NOTHING_READABLE } from '../strings.ts';
+import { NOTHING_READABLE } from '../labels.ts';
 import { ServiceCards } from './service-cards.tsx';
 import { lazyPart } from '../../ui/lazy-part.ts';
 import { SkeletonLines } from '../../ui/skeleton.tsx';

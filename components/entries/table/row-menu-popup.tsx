@@ -4,7 +4,7 @@ import { useQueryClient } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
 import { type LucideIcon, Clipboard, Copy, Eye, EyeOff, Link2, Lock, PencilLine, Pin, Share2, Trash2, Undo2 } from 'lucide-react';
 import type { ReactElement } from 'react';
-import { DELETE_LEAD, deleteLabel, deleteTitle } from '../actions/strings.ts';
+import { DELETE_LEAD, deleteLabel, deleteTitle } from '../actions/action-messages.ts';
 import { openReview } from '../review/proposal.ts';
 import { afterSteps } from '../../shell/writes/after-steps.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';

@@ -6,7 +6,7 @@ import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { editId, storedOf } from '../../../lib/changes/edit.ts';
 import { ChangesIn } from '../../policies/environment.tsx';
 import { Secret } from '../../policies/secret.tsx';
-import { problemAtLine } from '../review/strings.ts';
+import { problemAtLine } from '../review/edit-messages.ts';
 import type { CellEditing, CellValue } from './value-cell.tsx';
 import { CodeEditor } from '../../ui/editor/code-editor.tsx';
 import { Button } from '../../ui/button.tsx';

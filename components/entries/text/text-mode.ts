@@ -6,7 +6,7 @@ import { checkValue } from '../../../lib/values/check-value.ts';
 import { suggestType } from '../../../lib/values/suggest-type.ts';
 import { MASK } from '../../policies/secret-masking.tsx';
 import { type Content, type Edit, changesNothing, storedOf } from '../../../lib/changes/edit.ts';
-import { DELETED_SINCE, problemAtLine } from '../review/strings.ts';
+import { DELETED_SINCE, problemAtLine } from '../review/edit-messages.ts';
 
 export function toText(entries: readonly Entry[], isSecret: (entry: Entry) => boolean): string {
   if (entries.length === 0) return '';

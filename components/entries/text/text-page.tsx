@@ -10,7 +10,7 @@ import { readState } from '../../shell/reads/read-state.ts';
 import { useDraft } from '../editor/use-draft.ts';
 import { useMay } from '../../shell/permissions.ts';
 import type { StoredContent } from '../../../lib/changes/edit.ts';
-import { changedSinceText } from '../review/strings.ts';
+import { changedSinceText } from '../review/edit-messages.ts';
 import { editsOfText, toText } from './text-mode.ts';
 import { useEnvironment } from '../../policies/environment.tsx';
 import { CodeEditor } from '../../ui/editor/code-editor.tsx';

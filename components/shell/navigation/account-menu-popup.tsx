@@ -10,7 +10,7 @@ import type { PopupProps } from '../../ui/on-demand.tsx';
 import { grantLines } from '../grant-lines.ts';
 import type { AccountMenuProps } from './account-menu.tsx';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
-import { THEME_LABELS, ZONE_LABELS } from './strings.ts';
+import { THEME_LABELS, ZONE_LABELS } from './preference-labels.ts';
 import { useConsole } from '../console-provider.tsx';
 
 const CHANGE_PASSWORD = '/sign-in/password';

@@ -4,7 +4,7 @@ import { CircleUserRound } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { Button } from '../../ui/button.tsx';
 import { OnDemand } from '../../ui/on-demand.tsx';
-import { ROLE_LABELS } from '../strings.ts';
+import { ROLE_LABELS } from '../labels.ts';
 import { useConsole } from '../console-provider.tsx';
 
 export interface AccountMenuProps {

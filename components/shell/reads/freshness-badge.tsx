@@ -11,7 +11,7 @@ import type { Staleness } from '../live/staleness.ts';
 import { cx } from '../../ui/cx.ts';
 import { OnDemand } from '../../ui/on-demand.tsx';
 import type { OwnChange } from './own-change.ts';
-import { commitLagText } from './strings.ts';
+import { commitLagText } from './format-freshness.ts';
 
 /** Waiting time in milliseconds from which readers notice a delay. */
 const NOTICED_MS = 100;

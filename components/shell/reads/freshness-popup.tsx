@@ -5,7 +5,7 @@ import type { AnswerMeta, ReplicaReport } from '../../../lib/client/types.ts';
 import { useLagOf } from '../live/live-provider.tsx';
 import type { PopupProps } from '../../ui/on-demand.tsx';
 import { Popover } from '../../ui/popover.tsx';
-import { lagText } from './strings.ts';
+import { lagText } from './format-freshness.ts';
 import { latencyText } from '../../../lib/kernel/duration-text.ts';
 
 /** Popup with everything that is known about the freshness of an answer. */

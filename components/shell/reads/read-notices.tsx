@@ -5,7 +5,7 @@ import type { ReactElement } from 'react';
 import { RotateCw } from 'lucide-react';
 import { metaOf, reaches } from '../queries/newest.ts';
 import { useConsole } from '../console-provider.tsx';
-import { SESSION_ENDED } from '../strings.ts';
+import { SESSION_ENDED } from '../labels.ts';
 import type { FirstFailure, ReadState } from './read-state.ts';
 import type { Problem } from '../../../lib/contract/schemas/problem.ts';
 import { useLagOf } from '../live/live-provider.tsx';
@@ -13,7 +13,7 @@ import { Button, buttonStyle } from '../../ui/button.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
 import { paths } from '../paths.ts';
-import { lagText, withoutHistories } from './strings.ts';
+import { lagText, withoutHistories } from './format-freshness.ts';
 
 const bodies = {
   nothing: 'What you have saved is safe.',

@@ -4,7 +4,7 @@ import type { ReactElement } from 'react';
 import { Field, NativeSelect } from '../../ui/field.tsx';
 import { useConsole } from '../console-provider.tsx';
 import { useLive } from '../live/live-provider.tsx';
-import { ANY_NODE, READ_MODE_LABELS } from '../navigation/strings.ts';
+import { ANY_NODE, READ_MODE_LABELS } from '../navigation/preference-labels.ts';
 
 const READ_MODE_HINTS = {
   session: 'read-your-writes: waits until the node has your latest changes',

@@ -1,7 +1,7 @@
 'use client';
 
 import { type ReactElement, useEffect, useEffectEvent, useRef } from 'react';
-import { SESSION_ENDED } from '../strings.ts';
+import { SESSION_ENDED } from '../labels.ts';
 import { SignInForm } from './sign-in-form.tsx';
 import { buttonStyle } from '../../ui/button.tsx';
 import { Dialog, DialogBody } from '../../ui/dialog.tsx';

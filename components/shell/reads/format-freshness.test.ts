@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withoutHistories } from './strings.ts';
+import { withoutHistories } from './format-freshness.ts';
 
 test.each([
   ['5:41', '5:41'],
