@@ -22,7 +22,7 @@ const rankOf = (layers: readonly Snapshot[], namespace: string | undefined): num
   layers.findIndex((layer) => layer.namespace === namespace);
 
 /**
- * Checks that the separate lists of a view's layers have missed no key. Pure.
+ * Checks that the separate lists of a view's layers have missed no key.
  *
  * Whether all layers were read at the same position of one log.
  */
