@@ -136,3 +136,22 @@ test('an entry written during an unfinished deletion is still listed after its a
   expect(h.machine.isSweeping()).toBe(true);
   expect(h.ask('entries', { namespace: 'big', ...ALL_ENTRIES }).rows.map(({ key }) => key)).toEqual(['new']);
 });
+
+test('a list shows no deleted entry when a namespace is deleted and written a second time', () => {
+  const h = filled();
+  const keys = () => h.ask('entries', { ...ALL_ENTRIES, namespace: 'big' }).rows.map(({ key }) => key);
+  h.run(DELETE);
+  h.run(write('big', [put('z-first', 'one')]));
+  expect(keys()).toEqual(['z-first']);
+  sweepAll(h);
+  for (let from = 0; from < ENTRIES; from += 200)
+    h.run(
+      write(
+        'big',
+        Array.from({ length: 200 }, (_, at) => put(keyOf(from + at), 'three')),
+      ),
+    );
+  h.run(DELETE);
+  h.run(write('big', [put('z-second', 'one')]));
+  expect(keys()).toEqual(['z-second']);
+});

@@ -25,6 +25,7 @@ interface Written {
 export type WrittenSince = (deletion: DeletionRow) => readonly Buffer[] | null;
 
 export function prepareWrittenSince({ sqlite, db }: Connection): WrittenSince {
+  // By log index, because SQLite reuses the id of a deletion that has been swept.
   const known = new Map<number, Written>();
   const query = db
     .select({ id: audit.id, key: audit.key })
@@ -32,12 +33,12 @@ export function prepareWrittenSince({ sqlite, db }: Connection): WrittenSince {
     .where(and(gt(audit.id, sql.placeholder('after')), sql`${audit.namespace} = ${sql.placeholder('namespace')}`, isNotNull(audit.key)))
     .orderBy(asc(audit.id));
   const events = new DirectSelect(sqlite, query, ['id', 'key']);
-  return ({ id, namespace, positionIndex }) => {
-    const written = known.get(id) ?? { after: (positionIndex + 1) * AUDIT_ORDINALS - 1, keys: new Set<string>(), sorted: null };
-    if (!known.has(id)) {
+  return ({ namespace, positionIndex }) => {
+    const written = known.get(positionIndex) ?? { after: (positionIndex + 1) * AUDIT_ORDINALS - 1, keys: new Set<string>(), sorted: null };
+    if (!known.has(positionIndex)) {
       // Only the newest deletions are unfinished.
-      for (const older of known.keys()) if (older < id && known.size >= 8) known.delete(older);
-      known.set(id, written);
+      for (const older of known.keys()) if (older < positionIndex && known.size >= 8) known.delete(older);
+      known.set(positionIndex, written);
     }
     if (written.keys.size > KEYS_MAX) return null;
     for (const event of events.all({ after: written.after, namespace })) {
