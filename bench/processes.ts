@@ -1,9 +1,7 @@
 /** Starts all processes of a run, and stops them by their ids at the end, even after an error. */
 import { type ChildProcess, fork, spawn } from 'node:child_process';
-import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -37,15 +35,16 @@ export class Processes {
 
   /** Starts a program whose standard output the caller reads. Its standard error is shown unless `quiet` is set. */
   start({ program, args, cwd, env, quiet }: Command): ChildProcess {
-    return this.#keep(spawn(program, args, { cwd, env, stdio: ['ignore', 'pipe', quiet === true ? 'ignore' : 'inherit'] }));
+    return this.keep(spawn(program, args, { cwd, env, stdio: ['ignore', 'pipe', quiet === true ? 'ignore' : 'inherit'] }));
   }
 
   /** Starts a module of the benchmark in its own process, with a channel for messages. */
   fork(module: URL, args: readonly string[] = []): ChildProcess {
-    return this.#keep(fork(module, args, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] }));
+    return this.keep(fork(module, args, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] }));
   }
 
-  #keep(child: ChildProcess): ChildProcess {
+  /** Registers a process that has to be stopped after the run. */
+  keep(child: ChildProcess): ChildProcess {
     this.#children.add(child);
     child.once('exit', () => this.#children.delete(child));
     child.once('error', () => this.#children.delete(child));
@@ -68,41 +67,4 @@ export class Processes {
     for (const dir of this.#dirs) rmSync(dir, { recursive: true, force: true });
     this.#dirs.length = 0;
   }
-}
-
-/** Finds free loopback ports. The `count` ports are `step` apart. The search begins at random, so that two runs rarely race for them. */
-export async function freePorts(count: number, step: number): Promise<readonly number[]> {
-  for (let first = 17_000 + randomInt(10_000); first < 60_000; first += 1_000) {
-    const ports = Array.from({ length: count }, (_, at) => first + at * step);
-    const free = await Promise.all(ports.flatMap((port) => [isFree(port), isFree(port + 1)]));
-    if (free.every(Boolean)) return ports;
-  }
-  throw new Error('no free ports');
-}
-
-async function isFree(port: number): Promise<boolean> {
-  const server = createServer();
-  try {
-    server.listen(port, '127.0.0.1');
-    await once(server, 'listening');
-    return true;
-  } catch {
-    return false;
-  } finally {
-    server.close();
-  }
-}
-
-/** Returns the first line that a child process prints. */
-export async function firstLine(child: ChildProcess, what: string): Promise<string> {
-  return new Promise((resolve, reject) => {
-    let text = '';
-    child.once('error', (cause) => reject(new Error(`${what} could not be started`, { cause })));
-    child.once('exit', (code) => reject(new Error(`${what} ended with ${code ?? 'a signal'} before it was ready`)));
-    child.stdout?.setEncoding('utf8').on('data', (chunk: string) => {
-      text += chunk;
-      const end = text.indexOf('\n');
-      if (end !== -1) resolve(text.slice(0, end));
-    });
-  });
 }

@@ -1,12 +1,12 @@
 /** The process behind `Subscribers`. Any error ends it, and with it the run. */
 import { randomUUID } from 'node:crypto';
 import { connect } from 'node:net';
-import { setTimeout as pause } from 'node:timers/promises';
 import { createClient } from '../../lib/client/index.ts';
 import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import type { Fetch } from '../../lib/client/fetch.ts';
 import { INSTANCE_HEADER } from '../../lib/contract/rollouts.ts';
 import { must } from '../../lib/kernel/assert.ts';
+import { until } from '../../testing/harness/until.ts';
 import { GrpcConnection } from '../load/grpc-connection.ts';
 import { type RequestTemplate, requestText } from '../load/plan.ts';
 import { VALUE } from '../payload.ts';
@@ -28,10 +28,7 @@ let refusals: Record<string, number> = {};
 let expected: string | null = null;
 let lastMs = 0;
 
-async function until(isDone: () => boolean, timeoutMs: number): Promise<boolean> {
-  for (const endMs = clockMs() + timeoutMs; !isDone() && clockMs() < endMs;) await pause(20);
-  return isDone();
-}
+const POLL_MS = 20;
 
 /** Returns the receiver of one stream. The expected value may be split over two chunks. */
 function receiver(): (chunk: string) => void {
@@ -143,16 +140,20 @@ const operations: Operations = {
     [expected, counts.delivered] = [value, 0];
   },
   delivered: async () => {
-    if (await until(() => counts.delivered === closers.length, DELIVERY_MS_MAX)) return lastMs;
+    await until('all have the change', () => counts.delivered === closers.length, {
+      timeoutMs: DELIVERY_MS_MAX,
+      intervalMs: POLL_MS,
+    }).catch(() => null);
+    if (counts.delivered === closers.length) return lastMs;
     throw new Error(`a change has reached only ${counts.delivered} of ${closers.length} subscribers`);
   },
   resumed: async (timeoutMs) => {
-    await until(() => resumed.size === views.length, timeoutMs);
+    await until('all have resumed', () => resumed.size === views.length, { timeoutMs, intervalMs: POLL_MS }).catch(() => null);
     return { lastMs, missing: views.length - resumed.size, lists: counts.lists, attempts: counts.attempts, refusals };
   },
   outdated: async (values, timeoutMs) => {
     const count = (): number => views.filter((view) => view.value() !== values[view.namespace]).length;
-    await until(() => count() === 0, timeoutMs);
+    await until('all are up to date', () => count() === 0, { timeoutMs, intervalMs: POLL_MS }).catch(() => null);
     return count();
   },
   close: async () => {

@@ -10,7 +10,8 @@ import type { RealCluster } from '../../e2e/cluster/cluster.ts';
 import { createClient } from '../../lib/client/create-client.ts';
 import { must } from '../../lib/kernel/assert.ts';
 import { TestAuthority } from '../../server/peers/testing/certificates.ts';
-import { Processes, freePorts } from '../processes.ts';
+import { freePorts } from '../../testing/harness/ports.ts';
+import { Processes } from '../processes.ts';
 import { memoryMbOf } from '../usage.ts';
 
 const [ENTRIES, VALUE_BYTES, BATCH] = [10_000, 1000, 100];
@@ -125,7 +126,7 @@ export async function measureLargeSource(cluster: RealCluster): Promise<void> {
   await onFreshNode(async () => {
     const processes = new Processes();
     try {
-      const address = `127.0.0.1:${(await freePorts(1, 1))[0]}`;
+      const address = `127.0.0.1:${(await freePorts(1))[0]}`;
       const env = { ...process.env, CONFMAN_ENDPOINT: node.url, CONFMAN_KEY: cluster.adminKey, XDG_STATE_HOME: processes.tempDir() };
       const args = [CLI, 'agent', '--listen', address, '-n', 'consumer'];
       const { pid = 0 } = processes.start({ program: process.execPath, args, env, quiet: true });

@@ -2,7 +2,8 @@
 import type { ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
-import { firstLine, freePorts, type Processes } from '../processes.ts';
+import { launchUp, type RunningUp } from '../../testing/harness/confman-up.ts';
+import type { Processes } from '../processes.ts';
 
 export interface ConfmanNode {
   readonly id: string;
@@ -23,13 +24,6 @@ export interface StartOptions {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-interface ReadyLine {
-  readonly adminKey: string;
-  readonly nodes: readonly { readonly id: string; readonly url: string; readonly pid: number }[];
-}
-
-const NODE_PORT_STEP = 100;
-
 /** A request that changes something: its method and its body. */
 export interface Change {
   readonly method: 'DELETE' | 'POST' | 'PUT';
@@ -42,33 +36,24 @@ export class ConfmanCluster {
   readonly #processes: Processes;
   readonly #child: ChildProcess;
 
-  private constructor(processes: Processes, child: ChildProcess, ready: ReadyLine) {
+  private constructor(processes: Processes, up: RunningUp) {
     this.#processes = processes;
-    this.#child = child;
-    this.adminKey = ready.adminKey;
-    this.nodes = ready.nodes.map(({ id, url, pid }) => ({ id, port: Number(new URL(url).port), pid }));
+    this.#child = up.child;
+    this.adminKey = up.adminKey;
+    this.nodes = up.nodes.map(({ id, url, pid }) => ({ id, port: Number(new URL(url).port), pid }));
   }
 
   static async start(processes: Processes, { root, web, door, log = null, env }: StartOptions): Promise<ConfmanCluster> {
-    const [port = 0] = await freePorts(3, NODE_PORT_STEP);
-    const child = processes.start({
-      program: process.execPath,
-      args: [
-        join(root, 'dist', 'cli.mjs'),
-        'up',
-        '--json',
-        '--data',
-        processes.tempDir(),
-        '--port',
-        String(port),
-        ...(web ? [] : ['--no-web']),
-        ...(log === null ? [] : ['--log', log]),
-      ],
-      cwd: root,
-      env: { ...process.env, ...env, CONFMAN_API_DOOR: door, CONFMAN_LOG_LEVEL: 'warn' },
-    });
-    const ready = JSON.parse(await firstLine(child, 'confman up')) as ReadyLine;
-    return new ConfmanCluster(processes, child, ready);
+    const flags = ['--data', processes.tempDir(), ...(web ? [] : ['--no-web']), ...(log === null ? [] : ['--log', log])];
+    const up = await launchUp((args) =>
+      processes.start({
+        program: process.execPath,
+        args: [join(root, 'dist', 'cli.mjs'), ...args, ...flags],
+        cwd: root,
+        env: { ...process.env, ...env, CONFMAN_API_DOOR: door, CONFMAN_LOG_LEVEL: 'warn' },
+      }),
+    );
+    return new ConfmanCluster(processes, up);
   }
 
   get headers(): Readonly<Record<string, string>> {

@@ -4,7 +4,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { freePorts, type Processes } from '../processes.ts';
+import { freePorts } from '../../testing/harness/ports.ts';
+import type { Processes } from '../processes.ts';
 
 const HOST = '127.0.0.1';
 const READY_MS_MAX = 60_000;
@@ -20,8 +21,8 @@ export interface ConsulCluster {
 export async function startConsul(processes: Processes): Promise<ConsulCluster | null> {
   const printed = await promisify(execFile)('consul', ['version']).catch(() => null);
   if (printed === null) return null;
-  const free = await freePorts(6, 2);
-  const [httpPorts, serfPorts] = [free.slice(0, 3), free.slice(3)];
+  const free = await freePorts(9);
+  const [httpPorts, serverPorts, serfPorts] = [free.slice(0, 3), free.slice(3, 6), free.slice(6)];
   const nodes = httpPorts.map((port, at) => {
     const dir = processes.tempDir();
     const config = {
@@ -31,7 +32,7 @@ export async function startConsul(processes: Processes): Promise<ConsulCluster |
       data_dir: join(dir, 'data'),
       bind_addr: HOST,
       client_addr: HOST,
-      ports: { http: port, server: port + 1, serf_lan: serfPorts[at], serf_wan: -1, dns: -1 },
+      ports: { http: port, server: serverPorts[at], serf_lan: serfPorts[at], serf_wan: -1, dns: -1 },
       retry_join: serfPorts.map((serf) => `${HOST}:${serf}`),
       retry_interval: '1s',
       disable_update_check: true,
@@ -47,7 +48,7 @@ export async function startConsul(processes: Processes): Promise<ConsulCluster |
   const leaderPort = async (): Promise<number> => {
     for (const deadlineMs = performance.now() + READY_MS_MAX; performance.now() < deadlineMs; await pause(100)) {
       const leader = await (await fetch(`http://${HOST}:${httpPorts[0]}/v1/status/leader`).catch(() => null))?.text();
-      const found = httpPorts.find((port) => leader?.includes(`:${port + 1}"`) === true);
+      const found = httpPorts.find((_, at) => leader?.includes(`:${serverPorts[at]}"`) === true);
       if (found !== undefined) return found;
     }
     throw new Error('Consul has no leader');

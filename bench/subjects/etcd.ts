@@ -1,15 +1,12 @@
 /** Three etcd nodes on loopback, if `etcd` is on the path or the tests have installed it. */
 import { execFile } from 'node:child_process';
-import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { ETCD } from '../../scripts/stores.mjs';
-import { programsOf } from '../../scripts/tools.mjs';
-import { freePorts, type Processes } from '../processes.ts';
+import { etcdProgram, launchEtcd, planEtcdMembers } from '../../testing/harness/etcd.ts';
+import { until } from '../../testing/harness/until.ts';
+import type { Processes } from '../processes.ts';
 
 const execute = promisify(execFile);
 const READY_MS_MAX = 30_000;
-
-const program = (): string => join(programsOf(ETCD) ?? '', 'etcd');
 
 export interface EtcdCluster {
   readonly version: string;
@@ -26,7 +23,7 @@ export interface EtcdCluster {
 /** Returns the version of etcd; null if it is not installed. */
 export async function etcdVersion(): Promise<string | null> {
   try {
-    const { stdout } = await execute(program(), ['--version']);
+    const { stdout } = await execute(etcdProgram(), ['--version']);
     return /Version: (\S+)/.exec(stdout)?.[1] ?? 'unknown';
   } catch {
     return null;
@@ -34,52 +31,20 @@ export async function etcdVersion(): Promise<string | null> {
 }
 
 export async function startEtcd(processes: Processes, version: string): Promise<EtcdCluster> {
-  const ports = await freePorts(3, 10);
-  const peer = (port: number): string => `http://127.0.0.1:${port + 1}`;
+  const members = await planEtcdMembers(3);
+  const ports = members.map(({ clientPort }) => clientPort);
   const client = (port: number): string => `http://127.0.0.1:${port}`;
-  const members = ports.map((port, at) => `e${at}=${peer(port)}`).join(',');
-  const children = ports.map((port, at) => {
-    const child = processes.start({
-      program: program(),
-      args: [
-        '--name',
-        `e${at}`,
-        '--data-dir',
-        join(processes.tempDir(), 'etcd'),
-        '--log-level',
-        'error',
-        '--listen-client-urls',
-        client(port),
-        '--advertise-client-urls',
-        client(port),
-        '--listen-peer-urls',
-        peer(port),
-        '--initial-advertise-peer-urls',
-        peer(port),
-        '--initial-cluster',
-        members,
-        '--initial-cluster-state',
-        'new',
-        '--initial-cluster-token',
-        `bench-${process.pid}`,
-      ],
-      env: { ...process.env, ETCD_UNSUPPORTED_ARCH: process.arch },
-      // etcd has two loggers, and one of them ignores the log level.
-      quiet: true,
-    });
-    child.stdout?.resume();
-    return child;
-  });
-  const leaderPort = async (): Promise<number> => {
-    const deadlineMs = performance.now() + READY_MS_MAX;
-    for (;;) {
-      for (const port of ports) if (await leads(client(port))) return port;
-      if (performance.now() > deadlineMs) throw new Error('etcd has no leader');
-      await new Promise((resolve) => {
-        setTimeout(resolve, 100);
-      });
-    }
+  const flags = { 'log-level': 'error', 'initial-cluster-token': `bench-${process.pid}` };
+  const env = { ...process.env, ETCD_UNSUPPORTED_ARCH: process.arch };
+  // etcd has two loggers, and one of them ignores the log level.
+  const children = members.map((self) =>
+    processes.keep(launchEtcd(self, members, { dir: processes.tempDir(), flags, env, stderr: 'ignore' })),
+  );
+  const findLeader = async (): Promise<number | null> => {
+    for (const port of ports) if (await leads(client(port))) return port;
+    return null;
   };
+  const leaderPort = async (): Promise<number> => until('etcd has a leader', findLeader, { timeoutMs: READY_MS_MAX, intervalMs: 100 });
   await leaderPort();
   return {
     version,

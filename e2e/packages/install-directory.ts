@@ -16,10 +16,9 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
-import { freeClusterPort } from '../../testing/harness/ports.ts';
+import { launchUp } from '../../testing/harness/confman-up.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 /** Folder with the headers of Node.js, if npm is configured to use one. Otherwise npm downloads the headers to compile packages. */
@@ -198,26 +197,6 @@ export async function startUp(
   args: readonly string[],
   env: Record<string, string> = {},
 ): Promise<Up> {
-  const port = await freeClusterPort();
-  const child = place.start(program, ['up', '--json', '--port', String(port), ...args], { env });
-  const exited = once(child, 'exit') as Promise<[number | null]>;
-  let said = '';
-  child.stderr!.on('data', (chunk: Buffer) => (said += chunk.toString()));
-  const lines = createInterface({ input: child.stdout! });
-  const [line] = (await Promise.race([
-    once(lines, 'line'),
-    exited.then(([code]) => {
-      throw new Error(`confman up ended with ${code}: ${said}`);
-    }),
-  ])) as [string];
-  const { adminKey, nodes } = JSON.parse(line) as { adminKey: string; nodes: { url: string }[] };
-  return {
-    adminKey,
-    urls: nodes.map(({ url }) => url),
-    stop: async () => {
-      child.kill('SIGINT');
-      const [code] = await exited;
-      return code;
-    },
-  };
+  const { adminKey, nodes, stop } = await launchUp((up) => place.start(program, [...up, ...args], { env }));
+  return { adminKey, urls: nodes.map(({ url }) => url), stop };
 }

@@ -1,16 +1,17 @@
 /** Runs the `console` blocks of the README and the tutorial in a shell, and compares what they print. `…` stands for any text. */
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { launchUp } from '../../testing/harness/confman-up.ts';
 import { freeClusterPort } from '../../testing/harness/ports.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const VERSION = /(?<=[Vv]ersion:? )\d+:\d+/g;
+/** Just below the time limit of a hook, so that a cluster that hangs is stopped. */
+const START_MS = 590_000;
 const cwd = mkdtempSync(join(tmpdir(), 'confman-manual-'));
 const env = { PATH: process.env['PATH'], HOME: cwd, NODE_ENV: 'production' } as const;
 const port = await freeClusterPort();
@@ -18,14 +19,11 @@ let stop = async (): Promise<unknown> => null;
 
 beforeAll(async () => {
   symlinkSync(join(ROOT, 'confman'), join(cwd, 'confman'));
-  const up = spawn(join(cwd, 'confman'), ['up', '--demo', '--no-web', '--json', '--port', String(port)], {
-    cwd,
-    env,
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  const exited = once(up, 'exit');
-  stop = async () => up.kill('SIGINT') && exited;
-  await Promise.race([once(createInterface({ input: up.stdout }), 'line'), exited]);
+  const up = await launchUp(
+    (args) => spawn(join(cwd, 'confman'), [...args, '--demo', '--no-web'], { cwd, env, stdio: ['ignore', 'pipe', 'inherit'] }),
+    { port, startMs: START_MS },
+  );
+  stop = up.stop;
 });
 
 afterAll(async () => {

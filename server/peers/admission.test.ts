@@ -1,6 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
-import { connected, eventsOf, ManualTimers, type TestNode, TestNodes, until } from './testing/fixtures.ts';
+import { IN_PROCESS, until } from '../../testing/harness/until.ts';
+import { connected, eventsOf, ManualTimers, type TestNode, TestNodes } from './testing/fixtures.ts';
 import type { PeerRefusal } from './types.ts';
 
 const nodes = new TestNodes();
@@ -14,7 +15,7 @@ describe('who is not let in', () => {
     const b = await nodes.start('n2', { secret: 'another', limits: quick });
     a.transport.setPeers([{ name: 'n2', address: b.address }]);
     b.transport.setPeers([{ name: 'n1', address: a.address }]);
-    await until(() => a.transport.stats().connectionsRefused >= 4, 'several attempts were refused');
+    await until('several attempts were refused', () => a.transport.stats().connectionsRefused >= 4, IN_PROCESS);
     expect(eventsOf(a, 'peer-refused').filter((fields) => JSON.stringify(fields).includes('"by":"us"'))).toHaveLength(1);
     expect(eventsOf(a, 'peer-refused')[0]).toMatchObject({ reason: 'stranger' });
     expect(a.transport.state('n2')).toMatchObject({ connected: false, refused: { reason: 'stranger' } });
@@ -27,7 +28,7 @@ describe('who is not let in', () => {
       const a = await nodes.start('n1', { limits: quick, handlers: { onHello: () => reason } });
       const b = await nodes.start('n2', { limits: quick });
       b.transport.setPeers([{ name: 'n1', address: a.address }]);
-      await until(() => b.transport.state('n1')?.refused?.reason === reason, 'the refusal arrived');
+      await until('the refusal arrived', () => b.transport.state('n1')?.refused?.reason === reason, IN_PROCESS);
       expect(b.transport.state('n1')).toMatchObject({ connected: false, refused: { reason, by: 'peer' } });
       expect(b.changes.at(-1)).toMatchObject({ name: 'n1', state: { refused: { reason } } });
       expect(eventsOf(a, 'peer-refused')[0]).toMatchObject({ reason, by: 'us', peer: 'n2' });
@@ -38,7 +39,7 @@ describe('who is not let in', () => {
     const a = await nodes.start('n1', { limits: quick });
     const c = await nodes.start('n3');
     a.transport.setPeers([{ name: 'n2', address: c.address }]);
-    await until(() => a.transport.state('n2')?.refused?.reason === 'wrong-node', 'refused');
+    await until('refused', () => a.transport.state('n2')?.refused?.reason === 'wrong-node', IN_PROCESS);
     expect(a.transport.state('n3')).toBeNull();
   });
 
@@ -61,7 +62,7 @@ describe('who is not let in', () => {
     const a = await nodes.start('n1');
     const socket = await raw(a);
     socket.write('GET / HTTP/1.1\r\nHost: x\r\n\r\n');
-    await until(socket.isClosed, 'the socket was closed');
+    await until('the socket was closed', socket.isClosed, IN_PROCESS);
     expect(a.transport.stats()).toMatchObject({ connectionsRefused: 1, framesInvalid: 1 });
     expect(eventsOf(a, 'peer-handshake-invalid')).toHaveLength(1);
   });
@@ -70,21 +71,21 @@ describe('who is not let in', () => {
     const timers = new ManualTimers();
     const a = await nodes.start('n1', { timers });
     const socket = await raw(a);
-    await until(() => timers.delays.includes(5_000), 'the handshake is timed');
+    await until('the handshake is timed', () => timers.delays.includes(5_000), IN_PROCESS);
     for (const byte of [0, 39, 1, 0x43]) {
       socket.write(Buffer.of(byte));
       timers.advance(1_200);
     }
     expect(socket.isClosed()).toBe(false);
     timers.advance(200);
-    await until(socket.isClosed, 'the socket was closed');
+    await until('the socket was closed', socket.isClosed, IN_PROCESS);
     expect(eventsOf(a, 'peer-handshake-failed')[0]).toMatchObject({ reason: 'no handshake in time' });
   });
 
   test('is the oldest of too many who have not shown who they are', async () => {
     const a = await nodes.start('n1', { limits: { unauthenticatedMax: 3 } });
     const sockets = [await raw(a), await raw(a), await raw(a), await raw(a)];
-    await until(() => sockets[0]?.isClosed() === true, 'the first gave way');
+    await until('the first gave way', () => sockets[0]?.isClosed() === true, IN_PROCESS);
     expect(sockets.slice(1).map((socket) => socket.isClosed())).toEqual([false, false, false]);
     const b = await nodes.start('n2');
     b.transport.setPeers([{ name: 'n1', address: a.address }]);

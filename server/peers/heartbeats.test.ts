@@ -1,9 +1,10 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import fc from 'fast-check';
+import { IN_PROCESS, until } from '../../testing/harness/until.ts';
 import type { Message } from '../raft/types.ts';
 import { HeartbeatsIn, HeartbeatsOut } from './heartbeats.ts';
 import { WireError } from './bytes.ts';
-import { hello, introduce, TestNodes, until } from './testing/fixtures.ts';
+import { hello, introduce, TestNodes } from './testing/fixtures.ts';
 
 const beat = (term: number, commit: number, read = 0): Message => ({ type: 'heartbeat', from: 'n1@a', to: 'n2@b', term, commit, read });
 const answer = (term: number, read = 0): Message => ({ type: 'heartbeat-resp', from: 'n1@a', to: 'n2@b', term, read });
@@ -105,18 +106,18 @@ describe('between two nodes', () => {
     for (let round = 1; round <= 3; round += 1) {
       for (let group = 0; group < 64; group += 1) a.transport.sendRaft('n2', `g${group}`, [beat(1, group)]);
       a.transport.flush();
-      await until(() => b.raft.length === 64 * round, 'all arrived');
+      await until('all arrived', () => b.raft.length === 64 * round, IN_PROCESS);
       expect(a.transport.stats().raftMessagesOut).toBe(messages * round);
     }
     expect(b.raft.at(-1)).toEqual({ from: 'n1', group: 'g63', messages: [beat(1, 63)] });
     expect(b.transport.stats().framesInvalid).toBe(0);
     // On a new connection, both sets are empty.
     a.transport.reconnect();
-    await until(() => a.transport.state('n2')?.connected !== true, 'cut');
+    await until('cut', () => a.transport.state('n2')?.connected !== true, IN_PROCESS);
     await introduce(a, b);
     a.transport.sendRaft('n2', 'g1', [beat(2, 5)]);
     a.transport.flush();
-    await until(() => b.raft.length === 64 * 3 + 1, 'the one arrived');
+    await until('the one arrived', () => b.raft.length === 64 * 3 + 1, IN_PROCESS);
     expect(b.raft.at(-1)).toEqual({ from: 'n1', group: 'g1', messages: [beat(2, 5)] });
   });
 });

@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { connect, type Socket } from 'node:net';
 import fc from 'fast-check';
 import { afterEach, describe, expect, test } from 'vitest';
+import { IN_PROCESS, until } from '../../testing/harness/until.ts';
 import {
   encodeCancel,
   encodeStreamChunk,
@@ -15,7 +16,7 @@ import {
 } from './bulk-frames.ts';
 import { encodeFrame, FrameReader } from './frame.ts';
 import { type Channel, Handshake, handshakeKey } from './handshake.ts';
-import { hello, SECRET, type TestNode, TestNodes, until } from './testing/fixtures.ts';
+import { hello, SECRET, type TestNode, TestNodes } from './testing/fixtures.ts';
 
 const nodes = new TestNodes();
 const sockets: Socket[] = [];
@@ -61,7 +62,11 @@ async function authenticate(node: TestNode, channel: Channel): Promise<Hostile> 
     else established = handshake.push(chunk)?.kind === 'established';
   });
   socket.once('connect', () => handshake.start());
-  await until(() => established && node.transport.state('n9')?.[channel === 'raft' ? 'raftConnected' : 'bulkConnected'] === true, 'let in');
+  await until(
+    'let in',
+    () => established && node.transport.state('n9')?.[channel === 'raft' ? 'raftConnected' : 'bulkConnected'] === true,
+    IN_PROCESS,
+  );
   return { write: (...frames) => void socket.write(Buffer.concat(frames)), closed: () => closed, kinds };
 }
 
@@ -132,7 +137,7 @@ describe('an authenticated connection is closed, counted and logged', () => {
     const node = await nodes.start('n1', { handlers: { onStream: () => new Promise(() => undefined) } });
     const hostile = await authenticate(node, channel);
     hostile.write(...frames);
-    await until(hostile.closed, 'the connection was closed');
+    await until('the connection was closed', hostile.closed, IN_PROCESS);
     expect(node.transport.stats().framesInvalid).toBe(1);
     expect(node.logs.find(({ event }) => event === 'peer-frame-invalid')?.fields).toMatchObject({ peer: 'n9', channel });
     expect(node.raft).toEqual([]);
@@ -167,7 +172,7 @@ describe('an authenticated connection is closed, counted and logged', () => {
     const node = await nodes.start('n1');
     const hostile = await authenticate(node, 'bulk');
     const asked = node.transport.request('n9', 'm', new Uint8Array(), { timeoutMs: 10_000 }).catch((error: unknown) => error);
-    await until(() => hostile.kinds.includes('request'), 'the request arrived');
+    await until('the request arrived', () => hostile.kinds.includes('request'), IN_PROCESS);
     hostile.write(...framesFor(1));
     expect(await asked).toMatchObject({ kind: 'outcome-unknown', code: 'cut' });
     expect(node.transport.stats().framesInvalid).toBe(1);
@@ -180,12 +185,12 @@ describe('an authenticated connection is closed, counted and logged', () => {
     });
     const hostile = await authenticate(node, 'bulk');
     hostile.write(requestPart(1, { first: asks, last: true }), encodeCancel(clock, 1), requestPart(2, { first: asks, last: true }));
-    await until(() => answers.length === 2, 'both are at work');
+    await until('both are at work', () => answers.length === 2, IN_PROCESS);
     for (const answer of answers) answer(new Uint8Array());
-    await until(() => hostile.kinds.includes('response'), 'one was answered');
+    await until('one was answered', () => hostile.kinds.includes('response'), IN_PROCESS);
     const pongs = hostile.kinds.length;
     hostile.write(encodeFrame('ping', 0, clock, Buffer.alloc(8)));
-    await until(() => hostile.kinds.lastIndexOf('pong') >= pongs, 'everything before the pong is here');
+    await until('everything before the pong is here', () => hostile.kinds.lastIndexOf('pong') >= pongs, IN_PROCESS);
     expect(hostile.kinds.filter((kind) => kind === 'response')).toHaveLength(1);
   });
 
@@ -195,7 +200,7 @@ describe('an authenticated connection is closed, counted and logged', () => {
     const sent = node.transport
       .sendStream('n9', new Uint8Array(), { [Symbol.asyncIterator]: () => ({ next: () => new Promise(() => undefined) }) })
       .catch((error: unknown) => error);
-    await until(() => hostile.kinds.includes('stream-open'), 'the stream began');
+    await until('the stream began', () => hostile.kinds.includes('stream-open'), IN_PROCESS);
     hostile.write(encodeStreamCredit(clock, 1, 1));
     expect(await sent).toMatchObject({ kind: 'outcome-unknown', code: 'cut' });
   });
@@ -225,7 +230,7 @@ describe('an authenticated connection is closed, counted and logged', () => {
         encodeFrame(kind, kind === 'request' || kind === 'response' ? 3 : 0, clock, body),
         encodeFrame('ping', 0, clock, Buffer.alloc(8)),
       );
-      await until(() => hostile.closed() || hostile.kinds.includes('pong'), 'closed, or still served');
+      await until('closed, or still served', () => hostile.closed() || hostile.kinds.includes('pong'), IN_PROCESS);
     }
     expect(node.transport.stats().connectionsAccepted).toBe(60);
   });
@@ -261,11 +266,11 @@ describe('an authenticated connection is closed, counted and logged', () => {
       hostile.write(sent, ping, ping);
       // A damaged length may announce more bytes than ever arrive. The test for silent connections covers that, so this socket is ended.
       sockets.at(-1)?.end();
-      await until(() => hostile.closed(), `closed after ${how} at ${from} to ${to} on ${channel}`);
+      await until(`closed after ${how} at ${from} to ${to} on ${channel}`, () => hostile.closed(), IN_PROCESS);
     }
     const last = await authenticate(node, 'raft');
     last.write(ping);
-    await until(() => last.kinds.includes('pong'), 'still served');
+    await until('still served', () => last.kinds.includes('pong'), IN_PROCESS);
     expect(node.transport.stats().connectionsAccepted).toBe(61);
   });
 
@@ -285,11 +290,11 @@ describe('an authenticated connection is closed, counted and logged', () => {
       let closed = false;
       socket.on('error', () => undefined).on('close', () => (closed = true));
       socket.resume();
-      await until(() => closed, 'closed');
+      await until('closed', () => closed, IN_PROCESS);
     }
     expect(node.transport.stats().connectionsAccepted).toBe(0);
     const friend = await authenticate(node, 'raft');
     friend.write(encodeFrame('ping', 0, clock, Buffer.alloc(8)));
-    await until(() => friend.kinds.includes('pong'), 'served');
+    await until('served', () => friend.kinds.includes('pong'), IN_PROCESS);
   });
 });

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { afterEach, describe, expect, test } from 'vitest';
-import { connected, heartbeat, introduce, ManualTimers, type TestNode, TestNodes, until } from './testing/fixtures.ts';
+import { IN_PROCESS, until } from '../../testing/harness/until.ts';
+import { connected, heartbeat, introduce, ManualTimers, type TestNode, TestNodes } from './testing/fixtures.ts';
 import { type IncomingContext, type PeerHandlers, type PeerLimits, PeerReplyError } from './types.ts';
 
 const nodes = new TestNodes();
@@ -126,11 +127,11 @@ describe('a request fails as unreachable', () => {
     await expect(a.transport.request('n2', 'm', Buffer.alloc(500), inTime)).rejects.toMatchObject({ kind: 'unreachable', code: 'full' });
     const second = a.transport.request('n2', 'm', Buffer.alloc(300), inTime);
     await expect(a.transport.request('n2', 'm', body, inTime)).rejects.toMatchObject({ kind: 'unreachable', code: 'full' });
-    await until(() => held.calls.length === 2, 'two are at work');
+    await until('two are at work', () => held.calls.length === 2, IN_PROCESS);
     for (const call of held.calls) call.answer(body);
     await Promise.all([first, second]);
     const third = a.transport.request('n2', 'm', Buffer.alloc(900), inTime);
-    await until(() => held.calls.length === 3, 'the third is at work');
+    await until('the third is at work', () => held.calls.length === 3, IN_PROCESS);
     held.calls[2]?.answer(body);
     expect(Buffer.from(await third).equals(body)).toBe(true);
   });
@@ -140,7 +141,7 @@ describe('a request fails as unreachable', () => {
     const [a] = await pair(held.onRequest, { requestsMax: 1 });
     const giveUp = new AbortController();
     const first = a.transport.request('n2', 'm', body, { ...inTime, signal: giveUp.signal });
-    await until(() => held.calls.length === 1, 'it is at work');
+    await until('it is at work', () => held.calls.length === 1, IN_PROCESS);
     giveUp.abort();
     await expect(first).rejects.toMatchObject({ kind: 'outcome-unknown', code: 'aborted' });
     await expect(a.transport.request('n2', 'm', body, inTime)).rejects.toMatchObject({ kind: 'unreachable', code: 'full' });
@@ -202,17 +203,17 @@ describe('a request fails as outcome-unknown', () => {
     a.transport.setPeers([{ name: 'n2', address: proxy.address }]);
     await connected(a, b);
     const asked = a.transport.request('n2', 'm', body, inTime).catch((error: unknown) => error);
-    await until(() => held.calls.length === 1, 'it is at work');
+    await until('it is at work', () => held.calls.length === 1, IN_PROCESS);
     const signal = held.calls[0]?.context.signal;
     expect(signal?.aborted).toBe(false);
     proxy.cut();
     expect(await asked).toMatchObject({ kind: 'outcome-unknown', code: 'cut' });
-    await until(() => signal?.aborted === true, 'the handler knows');
+    await until('the handler knows', () => signal?.aborted === true, IN_PROCESS);
     await connected(a, b);
     // The answer to the old connection's request must not reach anybody on the new one.
     held.calls[0]?.answer(Buffer.from('too late'));
     const again = a.transport.request('n2', 'm', body, inTime);
-    await until(() => held.calls.length === 2, 'the next is at work');
+    await until('the next is at work', () => held.calls.length === 2, IN_PROCESS);
     held.calls[1]?.answer(Buffer.from('right'));
     expect(Buffer.from(await again).toString()).toBe('right');
   });
@@ -226,18 +227,18 @@ describe('a request fails as outcome-unknown', () => {
     timers.advance(0);
     await connected(a, b);
     const asked = a.transport.request('n2', 'm', body, { timeoutMs: 300 }).catch((error: unknown) => error);
-    await until(() => held.calls.length === 1, 'it is at work');
+    await until('it is at work', () => held.calls.length === 1, IN_PROCESS);
     const signal = held.calls[0]?.context.signal;
     timers.advance(300);
     expect(await asked).toMatchObject({ kind: 'outcome-unknown', code: 'timeout' });
-    await until(() => signal?.aborted === true, 'the handler knows');
+    await until('the handler knows', () => signal?.aborted === true, IN_PROCESS);
   });
 
   test('when this side stops', async () => {
     const held = new Held();
     const [a] = await pair(held.onRequest);
     const asked = a.transport.request('n2', 'm', body, inTime).catch((error: unknown) => error);
-    await until(() => held.calls.length === 1, 'it is at work');
+    await until('it is at work', () => held.calls.length === 1, IN_PROCESS);
     await a.transport.stop();
     expect(await asked).toMatchObject({ kind: 'outcome-unknown', code: 'cut' });
   });
@@ -254,10 +255,10 @@ test('a signal that is asked for late is aborted when the caller has given up al
   const [a] = await pair(held.onRequest);
   const giveUp = new AbortController();
   const asked = a.transport.request('n2', 'm', body, { timeoutMs: 60_000, signal: giveUp.signal }).catch((error: unknown) => error);
-  await until(() => held.calls.length === 1, 'it is at work');
+  await until('it is at work', () => held.calls.length === 1, IN_PROCESS);
   giveUp.abort();
   await asked;
-  await until(() => held.calls[0]?.context.signal.aborted === true, 'the handler knows');
+  await until('the handler knows', () => held.calls[0]?.context.signal.aborted === true, IN_PROCESS);
   expect(held.calls[0]?.context.signal.reason).toBeInstanceOf(Error);
 });
 
@@ -269,7 +270,7 @@ test('Raft messages go through while bulk is stuck', async () => {
   );
   a.transport.sendRaft('n2', 'g', [heartbeat('n1', 'n2')]);
   a.transport.flush();
-  await until(() => b.raft.length === 1, 'the heartbeat arrived');
+  await until('the heartbeat arrived', () => b.raft.length === 1, IN_PROCESS);
   expect(held.calls).toHaveLength(0);
   await a.transport.stop();
   await Promise.all(asked);

@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { afterEach, describe, expect, test } from 'vitest';
-import { connected, introduce, type TestNode, TestNodes, until } from './testing/fixtures.ts';
+import { IN_PROCESS, until } from '../../testing/harness/until.ts';
+import { connected, introduce, type TestNode, TestNodes } from './testing/fixtures.ts';
 import { type IncomingContext, type IncomingStream, type PeerHandlers, type PeerLimits, PeerReplyError } from './types.ts';
 
 const nodes = new TestNodes();
@@ -83,13 +84,13 @@ describe('a stream', () => {
     const [a] = await pair(held.onStream, { streamWindowBytes: window, bulkChunkBytesMax: 10_000 });
     const source = new Source(Array.from({ length: 100 }, () => 10_000));
     const sent = a.transport.sendStream('n2', meta, source);
-    await until(() => source.taken >= window && held.stream !== null, 'the window is full');
+    await until('the window is full', () => source.taken >= window && held.stream !== null, IN_PROCESS);
     // Round trips on another connection show that the sender had enough time to continue.
     for (let i = 0; i < 20; i++) await a.transport.request('n2', 'echo', meta, { timeoutMs: 10_000 });
     expect(source.taken).toBe(window);
     const iterator = held.stream?.chunks[Symbol.asyncIterator]();
     expect((await iterator?.next())?.value).toEqual(new Uint8Array(source.bytes[0] ?? []));
-    await until(() => source.taken === window + 10_000, 'one chunk more was asked for');
+    await until('one chunk more was asked for', () => source.taken === window + 10_000, IN_PROCESS);
     for (let next = await iterator?.next(); next?.done === false; next = await iterator?.next());
     held.answer(Buffer.from('got it'));
     expect(Buffer.from(await sent).toString()).toBe('got it');
@@ -100,7 +101,7 @@ describe('a stream', () => {
     const held = new Held();
     const [a] = await pair(held.onStream);
     const sent = a.transport.sendStream('n2', meta, new Source([50_000_000])).catch((error: unknown) => error);
-    await until(() => held.stream !== null, 'it began');
+    await until('it began', () => held.stream !== null, IN_PROCESS);
     expect(
       Buffer.from(await a.transport.request('n2', 'echo', Buffer.alloc(1_000_000, 5), { timeoutMs: 10_000 })).equals(
         Buffer.alloc(1_000_000, 5),
@@ -118,7 +119,7 @@ describe('a stream', () => {
     const source = new Source(Array.from({ length: 1_000 }, () => 60_000));
     const answer = await a.transport.sendStream('n2', meta, source);
     expect(answer).toEqual(new Uint8Array((source.bytes[0] ?? Buffer.alloc(0)).subarray(0, 1)));
-    await until(() => source.returned, 'the source was told to stop');
+    await until('the source was told to stop', () => source.returned, IN_PROCESS);
     expect(source.taken).toBeLessThan(60_000_000);
     expect(Buffer.from(await a.transport.request('n2', 'echo', meta, { timeoutMs: 10_000 })).equals(meta)).toBe(true);
   });
@@ -136,7 +137,7 @@ describe('a stream', () => {
       meta,
       (async function* failing(): AsyncGenerator<Uint8Array, void, undefined> {
         yield Buffer.alloc(10);
-        await until(() => held.stream !== null, 'the receiver has begun');
+        await until('the receiver has begun', () => held.stream !== null, IN_PROCESS);
         throw new Error('disk on fire');
       })(),
     );
@@ -152,7 +153,7 @@ describe('a stream', () => {
     const giveUp = new AbortController();
     const hanging: AsyncIterable<Uint8Array> = { [Symbol.asyncIterator]: () => ({ next: () => new Promise(() => undefined) }) };
     const sent = a.transport.sendStream('n2', meta, hanging, { signal: giveUp.signal }).catch((error: unknown) => error);
-    await until(() => held.stream !== null, 'it began');
+    await until('it began', () => held.stream !== null, IN_PROCESS);
     giveUp.abort();
     expect(await sent).toMatchObject({ kind: 'outcome-unknown', code: 'aborted' });
     await expect(gather(held.stream ?? { meta, chunks: new Source([]) })).rejects.toMatchObject({ code: 'aborted' });
@@ -168,11 +169,11 @@ describe('a stream', () => {
     await connected(a, b);
     const source = new Source([50_000_000]);
     const sent = a.transport.sendStream('n2', meta, source).catch((error: unknown) => error);
-    await until(() => held.stream !== null, 'it began');
+    await until('it began', () => held.stream !== null, IN_PROCESS);
     proxy.cut();
     expect(await sent).toMatchObject({ kind: 'outcome-unknown', code: 'cut' });
     await expect(gather(held.stream ?? { meta, chunks: new Source([]) })).rejects.toMatchObject({ code: 'cut' });
-    await until(() => source.returned, 'the source was told to stop');
+    await until('the source was told to stop', () => source.returned, IN_PROCESS);
     held.fail(new Error('over'));
   });
 
@@ -181,7 +182,7 @@ describe('a stream', () => {
     const [a, b] = await pair(held.onStream, { streamsMax: 1 });
     const giveUp = new AbortController();
     const first = a.transport.sendStream('n2', meta, new Source([10]), { signal: giveUp.signal }).catch((error: unknown) => error);
-    await until(() => held.stream !== null, 'it began');
+    await until('it began', () => held.stream !== null, IN_PROCESS);
     await expect(a.transport.sendStream('n2', meta, new Source([10]))).rejects.toMatchObject({ kind: 'unreachable', code: 'full' });
     giveUp.abort();
     expect(await first).toMatchObject({ code: 'aborted' });

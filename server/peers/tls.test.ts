@@ -1,7 +1,8 @@
 import { afterEach, describe, expect, test } from 'vitest';
+import { IN_PROCESS, until } from '../../testing/harness/until.ts';
 import { certificateFault } from './own-certificate.ts';
 import { TestAuthority } from './testing/certificates.ts';
-import { connected, heartbeat, introduce, type TestNode, TestNodes, until } from './testing/fixtures.ts';
+import { connected, heartbeat, introduce, type TestNode, TestNodes } from './testing/fixtures.ts';
 
 const nodes = new TestNodes();
 afterEach(() => nodes.stop());
@@ -17,7 +18,7 @@ describe('with TLS between peers', () => {
     await introduce(a, b);
     a.transport.sendRaft('n2', 'g', [heartbeat('n1', 'n2')]);
     a.transport.flush();
-    await until(() => b.raft.length === 1, 'the message arrived');
+    await until('the message arrived', () => b.raft.length === 1, IN_PROCESS);
     const large = Buffer.alloc(3_000_000, 9);
     expect(Buffer.from(await b.transport.request('n1', 'echo', large, { timeoutMs: 10_000 })).equals(large)).toBe(true);
   });
@@ -27,7 +28,7 @@ describe('with TLS between peers', () => {
     const b = await nodes.start('n2', { limits, tls: new TestAuthority().issue('n2') });
     a.transport.setPeers([{ name: 'n2', address: b.address }]);
     b.transport.setPeers([{ name: 'n1', address: a.address }]);
-    await until(() => unreachable(a) && unreachable(b), 'both failed');
+    await until('both failed', () => unreachable(a) && unreachable(b), IN_PROCESS);
     expect(a.logs.find(({ event }) => event === 'peer-unreachable')?.fields['reason']).toMatch(/certificate|signature/);
     expect(a.transport.state('n2')?.raftConnected).toBe(false);
     expect(b.transport.stats().connectionsAccepted).toBe(0);
@@ -37,7 +38,7 @@ describe('with TLS between peers', () => {
     const a = await nodes.start('n1', { limits, tls: new TestAuthority().issue('n1') });
     const b = await nodes.start('n2', { limits });
     b.transport.setPeers([{ name: 'n1', address: a.address }]);
-    await until(() => unreachable(b), 'it failed');
+    await until('it failed', () => unreachable(b), IN_PROCESS);
     expect(a.transport.stats().connectionsAccepted).toBe(0);
   });
 
@@ -50,7 +51,7 @@ describe('with TLS between peers', () => {
     a.transport.reloadTls(after.issue('n1'));
     expect(a.transport.state('n2')?.connected).toBe(true);
     a.transport.reconnect();
-    await until(() => unreachable(a) || unreachable(b), 'old and new do not fit');
+    await until('old and new do not fit', () => unreachable(a) || unreachable(b), IN_PROCESS);
     b.transport.reloadTls(after.issue('n2'));
     await connected(a, b);
   });

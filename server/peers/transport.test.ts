@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import { connected, eventsOf, heartbeat, hello, introduce, ManualTimers, type TestNode, TestNodes, until } from './testing/fixtures.ts';
+import { IN_PROCESS, until } from '../../testing/harness/until.ts';
+import { connected, eventsOf, heartbeat, hello, introduce, ManualTimers, type TestNode, TestNodes } from './testing/fixtures.ts';
 import type { ClockValue } from './types.ts';
 
 const nodes = new TestNodes();
@@ -10,16 +11,20 @@ const quick = { reconnectMsMin: 5, reconnectMsMax: 20 };
 /** Sends messages and a request each way, to show that both connections work in both directions. @returns the answers */
 async function talk(a: TestNode, b: TestNode): Promise<string> {
   const before = [a.raft.length, b.raft.length] as const;
-  await until(() => {
-    if (a.raft.length > before[0] && b.raft.length > before[1]) return true;
-    // When both nodes have dialled, one connection still gives way to the other, and what it carries is lost. So this goes on sending, as
-    // the cores do.
-    a.transport.sendRaft(b.name, 'g', [heartbeat(a.name, b.name)]);
-    b.transport.sendRaft(a.name, 'g', [heartbeat(b.name, a.name)]);
-    a.transport.flush();
-    b.transport.flush();
-    return false;
-  }, 'messages arrived both ways');
+  await until(
+    'messages arrived both ways',
+    () => {
+      if (a.raft.length > before[0] && b.raft.length > before[1]) return true;
+      // When both nodes have dialled, one connection still gives way to the other, and what it carries is lost. So this goes on sending, as
+      // the cores do.
+      a.transport.sendRaft(b.name, 'g', [heartbeat(a.name, b.name)]);
+      b.transport.sendRaft(a.name, 'g', [heartbeat(b.name, a.name)]);
+      a.transport.flush();
+      b.transport.flush();
+      return false;
+    },
+    IN_PROCESS,
+  );
   const there = await a.transport.request(b.name, 'echo', Buffer.from('there'), { timeoutMs: 5_000 });
   const back = await b.transport.request(a.name, 'echo', Buffer.from('back'), { timeoutMs: 5_000 });
   return `${Buffer.from(there).toString()} and ${Buffer.from(back).toString()}`;
@@ -35,7 +40,7 @@ describe('a pair of nodes', () => {
     b.transport.sendRaft('n1', 'default', [heartbeat('n2', 'n1', 4)]);
     a.transport.flush();
     b.transport.flush();
-    await until(() => b.raft.length === 2 && a.raft.length === 1, 'everything arrived');
+    await until('everything arrived', () => b.raft.length === 2 && a.raft.length === 1, IN_PROCESS);
     expect(b.raft).toEqual([
       { from: 'n1', group: 'default', messages: [heartbeat('n1', 'n2', 1), heartbeat('n1', 'n2', 2)] },
       { from: 'n1', group: 'payments', messages: [heartbeat('n1', 'n2', 3)] },
@@ -77,7 +82,7 @@ describe('a pair of nodes', () => {
     const before = seen.length;
     a.transport.sendRaft('n2', 'g', [heartbeat('n1', 'n2')]);
     a.transport.flush();
-    await until(() => b.raft.length === 1, 'the message arrived');
+    await until('the message arrived', () => b.raft.length === 1, IN_PROCESS);
     const afterRaft = seen.length;
     await a.transport.request('n2', 'm', new Uint8Array(), { timeoutMs: 5_000 });
     expect(afterRaft).toBeGreaterThan(before);
@@ -90,7 +95,7 @@ describe('a pair of nodes', () => {
     const b = await nodes.start('n2');
     expect(a.transport.state('n2')).toBeNull();
     await introduce(a, b);
-    await until(() => a.transport.state('n2')?.rttMs !== null, 'a ping came back');
+    await until('a ping came back', () => a.transport.state('n2')?.rttMs !== null, IN_PROCESS);
     const state = a.transport.state('n2');
     expect(state).toMatchObject({
       connected: true,
@@ -158,7 +163,7 @@ describe('sending Raft messages', () => {
       { type: 'app', from: 'n1@i', to: 'n2@i', term: 1, prevIndex: 0, prevTerm: 0, commit: 0, entries: [entry] },
     ]);
     a.transport.flush();
-    await until(() => b.raft.length === 1, 'the small one arrived');
+    await until('the small one arrived', () => b.raft.length === 1, IN_PROCESS);
     expect(a.drops).toEqual([{ to: 'n2', count: 1, reason: 'too-large' }]);
   });
 });
@@ -172,7 +177,7 @@ describe('lost connections', () => {
     await connected(a, b);
     for (let round = 0; round < 5; round++) {
       proxy.cut();
-      await until(() => eventsOf(a, 'peer-disconnected').length >= 2 * (round + 1), 'the cut was noticed');
+      await until('the cut was noticed', () => eventsOf(a, 'peer-disconnected').length >= 2 * (round + 1), IN_PROCESS);
       await connected(a, b);
       expect(await talk(a, b)).toBe('there and back');
     }
@@ -187,7 +192,7 @@ describe('lost connections', () => {
       await connected(a, old);
       await old.transport.stop();
       // A message could still be sent into the old connection and get lost, so the test waits until that has ended.
-      await until(() => a.transport.state(name)?.connected !== true, `${name} is gone`);
+      await until(`${name} is gone`, () => a.transport.state(name)?.connected !== true, IN_PROCESS);
       const fresh = await nodes.start(name, { limits: quick, listen: old.address });
       fresh.transport.setPeers([{ name: 'n2', address: a.address }]);
       await connected(a, fresh);
@@ -219,7 +224,7 @@ describe('lost connections', () => {
     a.transport.setPeers([{ name: 'n2', address: proxy.address }]);
     timers.advance(0);
     await connected(a, b);
-    await until(() => a.transport.state('n2')?.rttMs !== null, 'the first ping came back');
+    await until('the first ping came back', () => a.transport.state('n2')?.rttMs !== null, IN_PROCESS);
     proxy.freeze();
     timers.advance(2_999);
     expect(a.transport.state('n2')?.connected).toBe(true);
@@ -247,7 +252,7 @@ describe('lost connections', () => {
     await introduce(a, b);
     b.transport.setPeers([]);
     a.transport.setPeers([]);
-    await until(() => a.transport.state('n2') === null && b.transport.state('n1') === null, 'both forgot each other');
+    await until('both forgot each other', () => a.transport.state('n2') === null && b.transport.state('n1') === null, IN_PROCESS);
     await expect(a.transport.request('n2', 'm', new Uint8Array(), { timeoutMs: 1_000 })).rejects.toMatchObject({ kind: 'unreachable' });
   });
 
@@ -256,7 +261,7 @@ describe('lost connections', () => {
     const a = await nodes.start('n1', { limits: { reconnectMsMin: 1e6, reconnectMsMax: 1e6 } });
     const b = await nodes.start('n2', { limits: quick });
     a.transport.setPeers([{ name: 'n2', address: '127.0.0.1:1' }]);
-    await until(() => eventsOf(a, 'peer-unreachable').length > 0, 'the old address failed');
+    await until('the old address failed', () => eventsOf(a, 'peer-unreachable').length > 0, IN_PROCESS);
     a.transport.setPeers([{ name: 'n2', address: b.address }]);
     await connected(a, b);
     expect(await talk(a, b)).toBe('there and back');
@@ -270,7 +275,7 @@ describe('lost connections', () => {
     expect(b.transport.state('n1')?.hello?.formed).toBe(false);
     formed = true;
     a.transport.reconnect(['n2']);
-    await until(() => b.transport.state('n1')?.hello?.formed === true, 'n2 knows');
+    await until('n2 knows', () => b.transport.state('n1')?.hello?.formed === true, IN_PROCESS);
     await connected(a, b);
   });
 });
@@ -292,11 +297,12 @@ describe('dropPeers', () => {
     await connected(a, b);
     a.transport.dropPeers([b.name]);
     await until(
-      () => b.transport.state(a.name)?.connected === false && b.transport.state(a.name)?.raftConnected === false,
       'the other side noticed',
+      () => b.transport.state(a.name)?.connected === false && b.transport.state(a.name)?.raftConnected === false,
+      IN_PROCESS,
     );
     // The node that was cut off keeps dialling, but never gets through.
-    await until(() => eventsOf(b, 'peer-unreachable').length > 0, 'an attempt came to nothing');
+    await until('an attempt came to nothing', () => eventsOf(b, 'peer-unreachable').length > 0, IN_PROCESS);
     expect(a.transport.state(b.name)).toMatchObject({ raftConnected: false, bulkConnected: false });
     a.transport.sendRaft(b.name, 'g', [heartbeat(a.name, b.name)]);
     expect(a.drops).toEqual([{ to: b.name, count: 1, reason: 'not-connected' }]);
@@ -321,8 +327,9 @@ describe('a transport', () => {
     const before = a.changes.length;
     await a.transport.stop();
     await until(
-      () => b.transport.state('n1')?.raftConnected === false && b.transport.state('n1')?.bulkConnected === false,
       'the other side noticed',
+      () => b.transport.state('n1')?.raftConnected === false && b.transport.state('n1')?.bulkConnected === false,
+      IN_PROCESS,
     );
     expect(a.changes.length).toBe(before);
     await expect(a.transport.request('n2', 'm', new Uint8Array(), { timeoutMs: 1_000 })).rejects.toMatchObject({ kind: 'unreachable' });

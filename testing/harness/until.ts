@@ -7,17 +7,28 @@ const LOOK_PART = 0.1;
 /** Maximum waiting time. It is so long that only a condition that never comes true reaches it, even on a busy machine. */
 const WAIT_MS_MAX = 150_000;
 
+interface Timing {
+  readonly timeoutMs: number;
+  /** Fixed time between two checks. By default it grows with the time waited. */
+  readonly intervalMs?: number;
+}
+
+/** Timing for state in the test's own process, which is cheap to check. */
+export const IN_PROCESS: Timing = { timeoutMs: 60_000, intervalMs: 5 };
+
 /**
  * Calls `look` until it returns something other than null, undefined or false. An exception counts as "not yet".
  *
  * @param what description of the condition for the error, which also contains the last result
+ * @param timing a number is the `timeoutMs`
  * @throws Error after `timeoutMs`, which is some minutes by default
  */
 export async function until<T>(
   what: string,
   look: () => Promise<T | null | undefined | false> | T | null | undefined | false,
-  timeoutMs = WAIT_MS_MAX,
+  timing: number | Timing = WAIT_MS_MAX,
 ): Promise<T> {
+  const { timeoutMs, intervalMs }: Timing = typeof timing === 'number' ? { timeoutMs: timing } : timing;
   const startMs = performance.now();
   let last: unknown = null;
   while (performance.now() - startMs < timeoutMs) {
@@ -28,7 +39,7 @@ export async function until<T>(
     } catch (error) {
       last = error;
     }
-    const pauseMs = Math.min(LOOK_MS.max, Math.max(LOOK_MS.min, LOOK_PART * (performance.now() - startMs)));
+    const pauseMs = intervalMs ?? Math.min(LOOK_MS.max, Math.max(LOOK_MS.min, LOOK_PART * (performance.now() - startMs)));
     await new Promise((resolve) => {
       setTimeout(resolve, pauseMs);
     });

@@ -2,14 +2,14 @@
  * Runs etcd for a test on free loopback ports, set up like a managed service: TLS from a private CA, authentication with JWTs, and a user
  * who may only use the keys of Confman. Data is kept in memory if the machine allows it.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts } from '../../../testing/harness/ports.ts';
 import { ETCD } from '../../../scripts/stores.mjs';
 import { programsOf } from '../../../scripts/tools.mjs';
+import { type EtcdMember, etcdProgram, launchEtcd, planEtcdMembers } from '../../../testing/harness/etcd.ts';
 import { GrpcEndpoint } from '../etcd/grpc.ts';
 import type { Fields, Message } from '../etcd/protobuf.ts';
 import { STORE_PASSWORD, writeCertificates } from './credentials.ts';
@@ -21,14 +21,7 @@ const PROGRAMS = programsOf(ETCD);
 
 /** Whether this machine can run etcd. If not, `npm test` reports how many tests were left out, by the title of their `runIf`. */
 export const hasEtcd = PROGRAMS !== null;
-export const ETCD_PROGRAM = join(PROGRAMS ?? '', ETCD.program);
-
-interface Member {
-  readonly name: string;
-  readonly clientPort: number;
-  readonly peerPort: number;
-  readonly metricsPort: number;
-}
+export const ETCD_PROGRAM = etcdProgram();
 
 export interface EtcdServerOptions {
   /** Whether to run without TLS and authentication. */
@@ -40,18 +33,16 @@ const ADMIN_MS = 60_000;
 /** Permission types of etcd. */
 export const PERMISSION = { read: 0, readWrite: 2 } as const;
 
-const peerUrl = ({ peerPort }: Member): string => `http://127.0.0.1:${peerPort}`;
-
 export class EtcdServer {
   readonly #dir: string;
-  readonly #self: Member;
+  readonly #self: EtcdMember;
   /** All members of the server's cluster, itself included. */
-  readonly #members: readonly Member[];
+  readonly #members: readonly EtcdMember[];
   readonly #options: EtcdServerOptions;
   #hasAuthentication = false;
   #process: ChildProcess | null = null;
 
-  private constructor(self: Member, members: readonly Member[], options: EtcdServerOptions, jwtKey: string) {
+  private constructor(self: EtcdMember, members: readonly EtcdMember[], options: EtcdServerOptions, jwtKey: string) {
     this.#dir = mkdtempSync(join(existsSync(MEMORY) ? MEMORY : tmpdir(), 'confman-etcd-'));
     this.#self = self;
     this.#members = members;
@@ -68,11 +59,7 @@ export class EtcdServer {
 
   /** Creates and starts a cluster of `size` servers. */
   static async startCluster(size: number, options: EtcdServerOptions = {}): Promise<readonly EtcdServer[]> {
-    const ports = await freePorts(3 * size);
-    const members = Array.from({ length: size }, (_, at): Member => {
-      const [clientPort, peerPort, metricsPort] = ports.slice(3 * at) as [number, number, number];
-      return { name: `e${at + 1}`, clientPort, peerPort, metricsPort };
-    });
+    const members = await planEtcdMembers(size);
     const jwtKey = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'sec1', format: 'pem' }).toString();
     const servers = members.map((self) => new EtcdServer(self, members, options, jwtKey));
     // A member answers only once a majority is running.
@@ -138,23 +125,8 @@ export class EtcdServer {
       'auth-token': 'jwt,priv-key=jwt.key,sign-method=ES256',
       'bcrypt-cost': '4',
     };
-    const client = `${insecure ? 'http' : 'https'}://127.0.0.1:${this.#self.clientPort}`;
-    const peer = peerUrl(this.#self);
-    const flags = {
-      name: this.#self.name,
-      'data-dir': join(this.#dir, 'data'),
-      'listen-client-urls': client,
-      'advertise-client-urls': client,
-      'listen-peer-urls': peer,
-      'initial-advertise-peer-urls': peer,
-      'initial-cluster': this.#members.map((member) => `${member.name}=${peerUrl(member)}`).join(','),
-      'unsafe-no-fsync': 'true',
-      'listen-metrics-urls': `http://127.0.0.1:${this.#self.metricsPort}`,
-      ...(insecure ? {} : security),
-      ...this.#options.flags,
-    };
-    const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-    const child = spawn(program, args, { cwd: this.#dir, stdio: ['ignore', 'ignore', 'pipe'] });
+    const flags = { 'unsafe-no-fsync': 'true', ...(insecure ? {} : security), ...this.#options.flags };
+    const child = launchEtcd(this.#self, this.#members, { dir: this.#dir, flags, program, stderr: 'pipe' });
     this.#process = child;
     await waitForOutput(child, /serving .*client/);
   }

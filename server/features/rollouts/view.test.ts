@@ -11,7 +11,6 @@ import { EXPIRE_NOTHING } from '../../state/testing/harness.ts';
 const prepared = rolloutFixture();
 const views: View[] = [];
 afterEach(() => views.splice(0).forEach((view) => view.close()));
-const eventually = async (check: () => unknown): Promise<unknown> => vi.waitFor(check, { timeout: 20_000 });
 
 /** Opens a view that reports and checks its health without the usual interval. */
 async function open({ n }: RolloutFixture, options: SubscribeOptions, url = n.bed.urls[1]!): Promise<View> {
@@ -34,7 +33,7 @@ async function started(options: SubscribeOptions = {}): Promise<{ r: RolloutFixt
     ...options,
     apply: (snapshot, call) => [applied.push(snapshot.entries.get('a')?.value), options.apply?.(snapshot, call)],
   });
-  await eventually(async () => expect(await r.start()).toBe('open'));
+  await vi.waitFor(async () => expect(await r.start()).toBe('open'));
   return { r, view, applied };
 }
 
@@ -47,7 +46,7 @@ test('shows a candidate only with apply, saves it only once published, and does 
   expect([view.get('a'), passive.get('a'), saved.join().includes('"value":"1"')]).toEqual(['1', '0', false]);
   await r.control('advance');
   await r.until({ state: 'published' });
-  await eventually(() => expect(saved.at(-1)).toContain('"value":"1"'));
+  await vi.waitFor(() => expect(saved.at(-1)).toContain('"value":"1"'));
   expect(applied).toEqual(['0', '1', '1']);
 });
 
@@ -74,7 +73,7 @@ test('keeps the candidate over other writes, and drops it with a write to its ke
   const seen: unknown[] = [];
   view.onChange(() => seen.push(view.get('a')));
   for (const key of ['b', 'a']) await r.n.bed.api.put(`${r.n.path}/config/${key}`, { value: '2' });
-  await eventually(() => expect(seen).toEqual(['1', '2']));
+  await vi.waitFor(() => expect(seen).toEqual(['1', '2']));
 });
 
 test('reports that it leaves when it is closed', async () => {
@@ -97,15 +96,15 @@ test('keeps the candidate while it is disconnected, and drops it with the list a
   onTestFinished(() => line.stop());
   const applied: unknown[] = [];
   const view = await open(r, { apply: ({ entries }) => applied.push(entries.get('a')?.value) }, line.url);
-  await eventually(async () => expect(await r.start()).toBe('open'));
+  await vi.waitFor(async () => expect(await r.start()).toBe('open'));
   await r.until({ counts: { accepted: 1 } });
   line.open = false;
   for (const value of ['2', '3']) await bed.api.put(`${path}/config/a`, { value });
   const body = { ...EXPIRE_NOTHING, revisionsBeforeMs: 2 ** 46, auditBeforeMs: 2 ** 46 };
   bed.apis.cluster.append({ level: 4, actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: null, body });
-  await eventually(() => expect([view.stale, view.get('a')]).toEqual([true, '1']));
+  await vi.waitFor(() => expect([view.stale, view.get('a')]).toEqual([true, '1']));
   line.open = true;
-  await eventually(() => expect(applied).toEqual(['0', '1', '3']));
+  await vi.waitFor(() => expect(applied).toEqual(['0', '1', '3']));
 });
 
 test.for([
@@ -121,7 +120,7 @@ test.for([
       apply: ({ entries }) => (value = entries.get('a')?.value),
       healthy: () => value === '0',
     });
-    await eventually(async () => expect(await r.start()).toBe('open'));
+    await vi.waitFor(async () => expect(await r.start()).toBe('open'));
     const failure = { source: 'health-function' };
     await r.until({ state: 'running', instances: [{ service: 'cart', status: 'applying', failure }] });
     view.close({ failed });
@@ -133,10 +132,10 @@ test('gets a fix rolled out while it is on fallback', async () => {
   const r = await prepared();
   const view = await open(r, { fallback: true, apply: ({ entries }) => expect(entries.has('b') && entries.get('a')?.value).not.toBe('0') });
   await r.n.bed.api.put(`${r.n.path}/config/b`, { value: 'needs a=1' });
-  await eventually(() => expect([view.fallback, view.entry('b')]).toEqual([{ source: 'apply' }, undefined]));
-  await eventually(async () => expect(await r.start()).toBe('open'));
+  await vi.waitFor(() => expect([view.fallback, view.entry('b')]).toEqual([{ source: 'apply' }, undefined]));
+  await vi.waitFor(async () => expect(await r.start()).toBe('open'));
   await r.until({ counts: { accepted: 1 } });
   await r.control('advance');
   await r.until({ state: 'published' });
-  await eventually(() => expect([view.stale, view.lastKnownGood?.entries.get('b')?.value]).toEqual([false, 'needs a=1']));
+  await vi.waitFor(() => expect([view.stale, view.lastKnownGood?.entries.get('b')?.value]).toEqual([false, 'needs a=1']));
 });

@@ -49,7 +49,7 @@ async function restartOffline(): Promise<NodeClient['client']> {
 async function put(key: string, value: string, namespace = 'a'): Promise<string> {
   return (await writer.config.put(namespace, key, { value, type: 'json' })).meta.token!;
 }
-const eventually = async (check: () => unknown): Promise<unknown> => vi.waitFor(check, { timeout: 20_000, interval: 10 });
+const POLL = { interval: 10 };
 const hold = (held: boolean): void => bed().apis.cluster.engine('n3').holdApply(held);
 
 describe('a view', () => {
@@ -81,7 +81,7 @@ describe('a view', () => {
         ],
       })
       .then(() => view.get('w'));
-    await eventually(async () => writer.config.get('a', 'w'));
+    await vi.waitFor(async () => writer.config.get('a', 'w'), POLL);
     hold(false);
     expect([await batch, seen, [...before.entries.keys()]]).toEqual(['x', [[2, ['w']]], ['v']]);
     await client.namespaces.delete('a');
@@ -98,7 +98,7 @@ describe('a view', () => {
     await client.config.put('a', 'v', { value: '2' });
     expect([view.get('v'), view.stale]).toEqual([1, true]);
     hold(false);
-    await eventually(() => expect([view.get('v'), view.stale]).toEqual([2, false]));
+    await vi.waitFor(() => expect([view.get('v'), view.stale]).toEqual([2, false]), POLL);
   });
 
   test('waits for tokens of any namespace, and survives invalid ones', async () => {
@@ -120,7 +120,7 @@ describe('a view', () => {
     view.onStatus(() => states.push(view.stale));
     await put('unchanged', '1');
     line.open = false;
-    await eventually(() => expect(view.error?.code).toBe('unreachable'));
+    await vi.waitFor(() => expect(view.error?.code).toBe('unreachable'), POLL);
     await put('v', '2');
     await bed().group('g');
     await bed().routed('a', 'g');
@@ -128,11 +128,12 @@ describe('a view', () => {
     line.open = true;
     await view.atLeast(token);
     expect([view.get('v'), view.get('w')]).toEqual([2, 3]);
-    await eventually(() => expect(states).toEqual([true, false]));
+    await vi.waitFor(() => expect(states).toEqual([true, false]), POLL);
     await view.atLeast(await put('k', '1', 'other'));
     await open({ name: 'late' }).client.readers.report('a', token);
-    await eventually(async () =>
-      expect((await writer.readers.list('a', { key: 'unchanged' })).data.counts).toEqual({ has: 2, told: 0, behind: 0 }),
+    await vi.waitFor(
+      async () => expect((await writer.readers.list('a', { key: 'unchanged' })).data.counts).toEqual({ has: 2, told: 0, behind: 0 }),
+      POLL,
     );
   });
 
@@ -142,7 +143,7 @@ describe('a view', () => {
     await put('v', '2');
     const alone = await open().client.subscribe('a');
     const view = await open({ endpoints: [line.url, bed().urls[0]!] }).client.subscribe('a');
-    await eventually(() => expect([view.get('v'), view.stale]).toEqual([2, false]));
+    await vi.waitFor(() => expect([view.get('v'), view.stale]).toEqual([2, false]), POLL);
     expect([alone.get('v'), alone.stale, alone.ageMs >= 60_000]).toEqual([1, true, true]);
   });
 });
@@ -158,7 +159,7 @@ describe('last known good', () => {
     const view = await persistent({ onNotice: (notice) => notices.push(notice) }).subscribe('a', { apply });
     await view.atLeast(await put('v', '2'));
     const token = await put('v', '3');
-    await eventually(() => expect(notices).toMatchObject([{ type: 'callback-failed' }]));
+    await vi.waitFor(() => expect(notices).toMatchObject([{ type: 'callback-failed' }]), POLL);
     await (await restartOffline()).subscribe('a');
     const client = await restartOffline();
     const offline = await client.subscribe('a');
@@ -166,7 +167,7 @@ describe('last known good', () => {
     for (const options of [{ minVersion: token }, { consistency: 'linearizable' as const }, { maxAgeMs: 0 }, { cache: null }])
       await expect(client.subscribe('a', options)).rejects.toMatchObject({ code: 'unreachable' });
     line.open = true;
-    await eventually(() => expect([offline.get('v'), offline.stale]).toEqual([3, false]));
+    await vi.waitFor(() => expect([offline.get('v'), offline.stale]).toEqual([3, false]), POLL);
   });
 
   test('includes the changes that follow has yielded', async () => {

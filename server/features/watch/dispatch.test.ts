@@ -17,9 +17,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-async function until(condition: () => boolean): Promise<void> {
-  await expect.poll(condition, { timeout: 20_000, interval: 5 }).toBe(true);
-}
+const POLL = { timeout: 20_000, interval: 5 };
 
 /** Two nodes whose clocks stand still until the test advances them. Writes go to the first, and streams to the second. */
 async function prepared() {
@@ -48,7 +46,7 @@ async function prepared() {
     async watch(queries: readonly string[], headers: Readonly<Record<string, string>> = {}): Promise<readonly StreamClient[]> {
       const opened = queries.map((query) => new StreamClient(node, `/api/v1/watch?${query}`, { 'x-api-key': apis.adminKey, ...headers }));
       clients.push(...opened);
-      await until(() => opened.every((client) => client.named('bookmark').length >= 2));
+      await expect.poll(() => opened.every((client) => client.named('bookmark').length >= 2), POLL).toBe(true);
       return opened;
     },
     put: async (namespace: string, value = 'v', key = 'k') =>
@@ -71,12 +69,12 @@ test('a write is read once and its values once, and streams that it does not con
   bed.reads();
   const before = others.map(({ writes }) => writes);
   const token = await bed.put('a');
-  await until(() => own.every((client) => client.named('change').length === 1));
+  await expect.poll(() => own.every((client) => client.named('change').length === 1), POLL).toBe(true);
   expect([bed.reads().map(({ values }) => values), others.map(({ writes }) => writes)]).toEqual([[false, true], before]);
 
   bed.clock.ms += 5_000;
   const next = await bed.put('unwatched');
-  await until(() => others.every((client) => client.named('bookmark').at(-1)?.id === next));
+  await expect.poll(() => others.every((client) => client.named('bookmark').at(-1)?.id === next), POLL).toBe(true);
   expect([bed.reads().map(({ values }) => values), own[0]?.named('change')[0]?.id]).toEqual([[false], token]);
 });
 
@@ -116,14 +114,14 @@ test('a slow consumer holds little and delays nobody, catches up, and joins agai
   bed.reads();
   const tokens: string[] = [];
   for (let at = 0; at < 20; at += 1) tokens.push(await bed.put('a', 'v'.repeat(30_000)));
-  await until(() => fast.named('change').length === tokens.length);
+  await expect.poll(() => fast.named('change').length === tokens.length, POLL).toBe(true);
   expect(slow.writableLength).toBeLessThan(100_000);
   slow.slow(false);
-  await until(() => slow.named('change').length === tokens.length);
+  await expect.poll(() => slow.named('change').length === tokens.length, POLL).toBe(true);
   // Nothing was queued for it: it has read the rest from the state.
   expect(bed.reads().find(({ namespacePrefix }) => namespacePrefix === 'a')?.afterIndex).toBe(Number(tokens[0]?.split(':').at(-1)));
   tokens.push(await bed.put('a'));
-  await until(() => slow.named('change').length === tokens.length);
+  await expect.poll(() => slow.named('change').length === tokens.length, POLL).toBe(true);
   expect([slow.named('change').map(({ id }) => id), bed.reads().length]).toEqual([tokens, 2]);
 });
 
@@ -142,7 +140,7 @@ test('a group without a replica is polled once for all streams, and one that is 
   await bed.put('a');
   const relay = vi.spyOn(bed.engine, 'relay');
   bed.clock.ms += 250;
-  await until(() => [...streams, ahead].every((client) => (client?.named('change').length ?? 0) >= 2));
+  await expect.poll(() => [...streams, ahead].every((client) => (client?.named('change').length ?? 0) >= 2), POLL).toBe(true);
   expect(ahead?.named('change')).toEqual(streams[0]?.named('change'));
   expect(relay.mock.calls.filter(([, { body }]) => Buffer.from(body ?? []).includes('"changes"'))).toHaveLength(2);
 });
@@ -154,9 +152,9 @@ test('bookmarks are stale while the dispatcher is 5 s behind the state', async (
   const tokens = [await bed.put('a'), await bed.put('a'), await bed.put('a')];
   bed.slowReads(3_000);
   bed.engine.holdApply(false);
-  await until(() => bed.clock.ms === 9_000);
+  await expect.poll(() => bed.clock.ms === 9_000, POLL).toBe(true);
   tokens.push(await bed.put('a'));
-  await until(() => idle?.named('bookmark').length === 4);
+  await expect.poll(() => idle?.named('bookmark').length === 4, POLL).toBe(true);
   const bookmarks = idle?.named('bookmark').map(({ id, data }) => [id, data['stale']]);
   expect(bookmarks?.slice(2)).toEqual([
     [tokens[1], true],
@@ -171,13 +169,13 @@ test('the idle stream of a workload ends when the replica is taken out of servic
   const onApplied = vi.spyOn(engine, 'onApplied');
   const idle = new StreamClient(bed.apis.apps[1]!, '/api/v1/watch', bearer(await bed.token()));
   clients.push(idle);
-  await until(() => idle.named('bookmark').length >= 2);
+  await expect.poll(() => idle.named('bookmark').length >= 2, POLL).toBe(true);
   const before = idle.events.length;
   engine.condition = 'quarantined';
   bed.laterMs += 5_000;
   // In place of the timer for bookmarks.
   for (const [, wake] of onApplied.mock.calls) wake(0);
-  await until(() => idle.hasEnded || idle.events.length > before);
+  await expect.poll(() => idle.hasEnded || idle.events.length > before, POLL).toBe(true);
   expect(idle.events.slice(before)).toEqual([]);
 });
 
@@ -194,7 +192,7 @@ test('a backlog of large values in two groups is sent a page at a time', async (
   const pages: number[] = [];
   vi.spyOn(Subscription.prototype, 'deliver').mockImplementation(() => pages.push(bed.reads().filter(({ values }) => values).length));
   for (const group of ['default', 'g']) bed.engine.holdApply(false, group);
-  await until(() => pages.reduce((sum, count) => sum + count, 0) === 16);
+  await expect.poll(() => pages.reduce((sum, count) => sum + count, 0) === 16, POLL).toBe(true);
   // Only the batch in which the first group ends has a page of each.
   expect([pages.filter((count) => count > 1), all?.hasEnded]).toEqual([[2], false]);
 });
@@ -206,7 +204,7 @@ test('an error in one stream ends only that stream', async () => {
     throw new Error('broken');
   });
   await bed.put('a');
-  await until(() => streams.every((client) => client.hasEnded || client.named('change').length === 1));
+  await expect.poll(() => streams.every((client) => client.hasEnded || client.named('change').length === 1), POLL).toBe(true);
   expect(streams.filter(({ hasEnded }) => hasEnded)).toHaveLength(1);
 });
 
@@ -219,11 +217,11 @@ test('idle streams end when their key is revoked or expires, and an expired one 
   const expiresAt = new Date(Date.now() + 3_600_000).toISOString();
   const all = [await keyed('revoked', 'b'), await keyed('idle', 'b', expiresAt), await keyed('busy', 'a', expiresAt)] as const;
   await ask(bed.app, 'DELETE', `/api/v1/keys/${all[0].id}`);
-  await until(() => all[0].client.hasEnded);
+  await expect.poll(() => all[0].client.hasEnded, POLL).toBe(true);
   expect(all.map(({ client }) => client.hasEnded)).toEqual([true, false, false]);
   bed.clock.ms += 3_600_000;
   await bed.put('a');
-  await until(() => all.every(({ client }) => client.hasEnded));
+  await expect.poll(() => all.every(({ client }) => client.hasEnded), POLL).toBe(true);
   expect(all[2].client.named('change')).toEqual([]);
 });
 
@@ -233,12 +231,12 @@ test('streams follow a scope that grows, and end when it shrinks', async () => {
   const user = await bed.signIn();
   const [watch, events] = ['watch', 'events?topics=audit'].map((path) => new StreamClient(bed.apis.apps[0]!, `/api/v1/${path}`, user));
   clients.push(watch!, events!);
-  await until(() => watch?.named('bookmark').length === 2 && events?.named('bookmark').length === 1);
+  await expect.poll(() => watch?.named('bookmark').length === 2 && events?.named('bookmark').length === 1, POLL).toBe(true);
   await bed.rule('viewer', ['a', 'b']);
   await bed.ok('PUT /namespaces/b/config/k', { value: 'v' });
-  await until(() => watch?.named('change').length === 1 && events?.named('audit').at(-1)?.data['key'] === 'k');
+  await expect.poll(() => watch?.named('change').length === 1 && events?.named('audit').at(-1)?.data['key'] === 'k', POLL).toBe(true);
   await bed.rule('viewer', ['b']);
-  await until(() => watch?.hasEnded === true && events?.hasEnded === true);
+  await expect.poll(() => watch?.hasEnded === true && events?.hasEnded === true, POLL).toBe(true);
   expect(watch?.named('change')).toMatchObject([{ data: { changes: [{ namespace: 'b' }] } }]);
 });
 
@@ -251,12 +249,12 @@ test('a write does not send the bookmarks that have become due since their last 
   bed.clock.ms = 5_050;
   for (const count of [1, 2]) {
     await bed.put('a', `v${count}`);
-    await until(() => client!.named('change').length === count);
+    await expect.poll(() => client!.named('change').length === count, POLL).toBe(true);
   }
   expect(bookmarks()).toBe(before);
   bed.clock.ms = 5_100;
   await bed.put('other');
-  await until(() => bookmarks() === before + 1);
+  await expect.poll(() => bookmarks() === before + 1, POLL).toBe(true);
 });
 
 test('a fleet that outruns the reader thread is told to retry', async () => {

@@ -10,9 +10,7 @@ import { StreamClient } from './testing/stream-client.ts';
 
 const start = apiFixture();
 
-async function until(condition: () => unknown): Promise<void> {
-  await expect.poll(async () => Boolean(await condition()), { interval: 5 }).toBe(true);
-}
+const POLL = { interval: 5 };
 
 const valuesOf = (client: StreamClient): readonly unknown[] =>
   client
@@ -43,7 +41,7 @@ async function prepared({ hasReplica = false, runsJobs = false } = {}) {
   };
   const watch = async (namespace: string, headers: Readonly<Record<string, string>> = {}): Promise<StreamClient> => {
     const client = open(`watch?namespace=${namespace}&values=true`, headers);
-    await until(() => client.named('bookmark').length >= 2 || client.hasEnded);
+    await expect.poll(() => client.named('bookmark').length >= 2 || client.hasEnded, POLL).toBeTruthy();
     return client;
   };
   const get = async (url: string, headers: Readonly<Record<string, string>> = {}) =>
@@ -59,7 +57,7 @@ test('streams of other groups stay open, start and resume on a node that is cut 
   bed.unreachable.add('eu');
   bed.leaderless.add('default');
   await bed.put('far', 'missed');
-  await until(() => far.hasEnded);
+  await expect.poll(() => far.hasEnded, POLL).toBeTruthy();
   const [fresh, resumed] = [await bed.watch('near'), await bed.watch('near', lastId(near))];
   await bed.put('near', 'second');
   for (const client of [near, fresh, resumed]) await expect.poll(() => valuesOf(client)).toEqual(['second']);
@@ -74,7 +72,7 @@ test.each([1, 2, 3, 4])('a stream starts although another group fails after %i r
   has.mockImplementation(() => has.mock.calls.length > count);
   const near = await bed.watch('near');
   await bed.put('near', 'second');
-  await until(() => near.hasEnded || valuesOf(near).length > 0);
+  await expect.poll(() => near.hasEnded || valuesOf(near).length > 0, POLL).toBeTruthy();
   expect(valuesOf(near)).toEqual(['second']);
 });
 
@@ -83,13 +81,13 @@ test.each([true, false])('a stream ends when its namespace moves to an unreachab
   if (isEarly) bed.unreachable.add('eu');
   const [near, far] = [await bed.watch('near'), await bed.watch('far')];
   bed.unreachable.add('eu');
-  await until(() => far.hasEnded);
+  await expect.poll(() => far.hasEnded, POLL).toBeTruthy();
   expect(near.hasEnded).toBe(false);
   await bed.move('near', 'eu');
   await bed.put('near', 'there');
   await bed.move('near', 'default');
   await bed.put('near', 'back');
-  await until(() => near.hasEnded);
+  await expect.poll(() => near.hasEnded, POLL).toBeTruthy();
   bed.unreachable.clear();
   expect([...valuesOf(near), ...valuesOf(await bed.watch('near', lastId(near)))]).toEqual(['there', 'back']);
 });
@@ -129,7 +127,7 @@ test('a waiting poll fails if it needs the group, and otherwise gets its change'
     return bed.get(url, { 'if-none-match': String((await bed.get(url)).headers.etag), prefer: 'wait=600' });
   };
   const [near, far] = [poll('near'), poll('far')];
-  await until(async () => (await bed.get('/metrics')).body.includes('confman_blocking_queries 2'));
+  await expect.poll(async () => (await bed.get('/metrics')).body.includes('confman_blocking_queries 2'), POLL).toBeTruthy();
   bed.unreachable.add('eu');
   expect((await far).json()).toMatchObject({ code: 'group-unreachable' });
   await bed.put('near', 'second');
@@ -150,11 +148,11 @@ test.each([true, false])('the console keeps getting the changes of other groups 
   if (isEarly) bed.unreachable.add('eu');
   const path = 'events?topics=cluster,changes,audit';
   const [whole, far] = [bed.open(path), await bed.watch('far')];
-  await until(() => whole.events.length > 0);
+  await expect.poll(() => whole.events.length > 0, POLL).toBeTruthy();
   bed.unreachable.add('eu');
-  await until(() => far.hasEnded && (isEarly || whole.hasEnded));
+  await expect.poll(() => far.hasEnded && (isEarly || whole.hasEnded), POLL).toBeTruthy();
   const partial = isEarly ? whole : bed.open(path, lastId(whole));
-  await until(() => partial.named('compacted').length === 1);
+  await expect.poll(() => partial.named('compacted').length === 1, POLL).toBeTruthy();
   await bed.put('far', 'v', 'missed');
   await bed.put('near', 'v', 'near');
   const keysOf = (client: StreamClient): unknown => [valuesOf(client), client.named('audit').map(({ data }) => data['key'])];
@@ -162,11 +160,11 @@ test.each([true, false])('the console keeps getting the changes of other groups 
   // The console takes a bookmark as the sign that it gets all changes.
   expect(partial.named('bookmark')).toEqual([]);
   bed.unreachable.clear();
-  await until(() => partial.hasEnded);
+  await expect.poll(() => partial.hasEnded, POLL).toBeTruthy();
   expect(partial.events.slice(-2)).toMatchObject([{ event: 'compacted' }, { event: 'bookmark' }]);
   const next = bed.open(path, lastId(partial));
   await bed.put('far', 'v', 'later');
-  await until(() => valuesOf(next).includes('later'));
+  await expect.poll(() => valuesOf(next).includes('later'), POLL).toBeTruthy();
   expect(valuesOf(next)).not.toContain('k');
 });
 
@@ -176,10 +174,12 @@ test('a stream is stale if the replica on another node is, and not because of a 
   const other = bed.apis.cluster.engine('n1');
   const view = other.view.bind(other);
   vi.spyOn(other, 'view').mockImplementation((group) => ({ ...view(group), stale: group === 'eu' }));
-  await until(() => {
-    bed.clock.laterMs += 1_000;
-    return far.named('bookmark').at(-1)?.data['stale'];
-  });
+  await expect
+    .poll(() => {
+      bed.clock.laterMs += 1_000;
+      return far.named('bookmark').at(-1)?.data['stale'];
+    }, POLL)
+    .toBeTruthy();
   expect(near.named('bookmark').filter(({ data }) => data['stale'])).toEqual([]);
 });
 
@@ -189,11 +189,13 @@ test('a stream is stale while the dispatcher waits for a lagging group', async (
   bed.engine.holdApply(true, 'eu');
   await bed.move('far', 'default');
   await bed.put('near', 'second');
-  await until(async () => {
-    bed.clock.laterMs += 1_000;
-    await bed.put('other', String(bed.clock.laterMs));
-    return near.named('bookmark').at(-1)?.data['stale'];
-  });
+  await expect
+    .poll(async () => {
+      bed.clock.laterMs += 1_000;
+      await bed.put('other', String(bed.clock.laterMs));
+      return near.named('bookmark').at(-1)?.data['stale'];
+    }, POLL)
+    .toBeTruthy();
   bed.engine.holdApply(false, 'eu');
   await expect.poll(() => valuesOf(near)).toEqual(['second']);
 });
@@ -205,11 +207,11 @@ test('an instance gets its candidate while the group of another instance has no 
   const instance = (namespace: string): StreamClient =>
     bed.open(`watch?namespace=${namespace}&subtree=false&values=true`, { 'x-confman-instance': `${namespace}-`.padEnd(22, '0') });
   const [near, far] = [instance('near'), instance('far')];
-  await until(() => [near, far].every((client) => client.named('bookmark').length >= 2));
+  await expect.poll(() => [near, far].every((client) => client.named('bookmark').length >= 2), POLL).toBeTruthy();
   bed.leaderless.add('eu');
   onTestFinished(() => bed.leaderless.clear());
   await bed.put('far', 'second');
-  await until(() => valuesOf(far).length > 0);
+  await expect.poll(() => valuesOf(far).length > 0, POLL).toBeTruthy();
   const { data } = await changeRequests.create('near', { title: 'Change', operations: [{ op: 'put', key: 'k', value: 'candidate' }] });
   await changeRequests.publish(data, { iteration: 1, rollout: { bake: 'manual' } });
   await expect.poll(() => near.named('rollout').at(-1)?.data['changes']).toMatchObject([{ value: 'candidate' }]);

@@ -1,6 +1,6 @@
 /** Shared parts of the transport's tests: nodes on loopback, a clock that is moved by hand, and a proxy that can be frozen. */
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
-import { vi } from 'vitest';
+import { IN_PROCESS, until } from '../../../testing/harness/until.ts';
 import type { Message } from '../../raft/types.ts';
 import { createPeerTransport } from '../transport.ts';
 import type { Hello, PeerHandlers, PeerState, PeerTransport, PeerTransportOptions, RaftDropReason, Timers } from '../types.ts';
@@ -185,16 +185,6 @@ export class TestNodes {
   }
 }
 
-/** Waits until a condition holds. The time limit only matters to a test that fails. */
-export async function until(condition: () => boolean, what: string): Promise<void> {
-  await vi.waitFor(
-    () => {
-      if (!condition()) throw new Error(`still not: ${what}`);
-    },
-    { timeout: 10_000, interval: 5 },
-  );
-}
-
 /** Introduces two nodes to each other, and waits until both have both connections. */
 export async function introduce(a: TestNode, b: TestNode): Promise<void> {
   a.transport.setPeers([{ name: b.name, address: b.address }]);
@@ -204,8 +194,9 @@ export async function introduce(a: TestNode, b: TestNode): Promise<void> {
 
 export async function connected(a: TestNode, b: TestNode): Promise<void> {
   await until(
-    () => a.transport.state(b.name)?.connected === true && b.transport.state(a.name)?.connected === true,
     `${a.name} and ${b.name} connected`,
+    () => a.transport.state(b.name)?.connected === true && b.transport.state(a.name)?.connected === true,
+    IN_PROCESS,
   );
 }
 

@@ -35,7 +35,7 @@ afterEach(async () => {
 const write = (name: string, text: string): void => writeFileSync(join(bed.cwd, name), text);
 const read = (name: string): string | null => (existsSync(join(bed.cwd, name)) ? readFileSync(join(bed.cwd, name), 'utf8') : null);
 const put = async (key: string, value: string): Promise<string> => (await client.config.put('a', key, { value })).meta.token!;
-const eventually = async (check: () => unknown): Promise<unknown> => vi.waitFor(check, { timeout: 30_000, interval: 30 });
+const POLL = { interval: 30 };
 const readers = async (key: string): Promise<unknown> =>
   Object.fromEntries((await client.readers.list('a', { key })).data.readers.map(({ name, revision }) => [name, revision]));
 
@@ -81,18 +81,18 @@ test('logs outages, and follows a namespace that is deleted and created again', 
   await client.namespaces.delete('a');
   line.open = false;
   const { log } = start('run -n a --wait 50ms -- sh -c', `echo "$V,$W,$X" >> out; ${idle}`);
-  await eventually(() => expect(read('out')).toBe('1,,\n'));
+  await vi.waitFor(() => expect(read('out')).toBe('1,,\n'), POLL);
   line.open = true;
-  await eventually(() => expect(log()).toContain('a does not exist any more'));
+  await vi.waitFor(() => expect(log()).toContain('a does not exist any more'), POLL);
   await put('w', '2');
-  await eventually(() => expect(read('out')).toBe('1,,\n,2,\n'));
+  await vi.waitFor(() => expect(read('out')).toBe('1,,\n,2,\n'), POLL);
   await client.namespaces.delete('a');
   await put('x', '3');
-  await eventually(() => expect(read('out')).toBe('1,,\n,2,\n,,3\n'));
+  await vi.waitFor(() => expect(read('out')).toBe('1,,\n,2,\n,,3\n'), POLL);
   line.open = false;
-  await eventually(() => expect(log()).toContain('receiving no updates'));
+  await vi.waitFor(() => expect(log()).toContain('receiving no updates'), POLL);
   line.open = true;
-  await eventually(() => expect(log()).toMatch(/receiving no updates.*\n.*receiving updates again\n$/));
+  await vi.waitFor(() => expect(log()).toMatch(/receiving no updates.*\n.*receiving updates again\n$/), POLL);
 });
 
 test('--signal spares workers, and readers confirm only what they use', async () => {
@@ -103,10 +103,10 @@ test('--signal spares workers, and readers confirm only what they use', async ()
     `trap 'cat f > out' HUP; sh worker & ${idle}; wait`,
   );
   start('run -n a --name only --min-uptime 0s --only v -- sh -c', idle);
-  await eventually(async () => expect([read('ready'), await readers('v')]).toEqual(['', { only: 1, signalled: 1 }]));
+  await vi.waitFor(async () => expect([read('ready'), await readers('v')]).toEqual(['', { only: 1, signalled: 1 }]), POLL);
   await put('w', '2');
   await put('v', '2');
-  await eventually(async () => expect([read('out'), await readers('v')]).toEqual(['2', { only: 2, signalled: 2 }]));
+  await vi.waitFor(async () => expect([read('out'), await readers('v')]).toEqual(['2', { only: 2, signalled: 2 }]), POLL);
   expect(await readers('w')).toEqual({ signalled: 1 });
   write('stop', '');
   await signalled.ended;
@@ -116,9 +116,9 @@ test('--signal spares workers, and readers confirm only what they use', async ()
 test('an environment that is too large leaves the program running', async () => {
   // The prefix makes the environment larger than any stack size allows, without large writes.
   const { log, ended } = start(`run -n a --prefix ${'P'.repeat(100_000)} -- sh -c`, `echo started >> out; ${idle}`);
-  await eventually(() => expect(read('out')).toBe('started\n'));
+  await vi.waitFor(() => expect(read('out')).toBe('started\n'), POLL);
   await client.config.batch('a', { operations: Array.from({ length: 70 }, (_, at) => ({ op: 'put', key: `k${at}`, value: 'x' })) });
-  await eventually(() => expect(log()).toContain('more than this system allows'));
+  await vi.waitFor(() => expect(log()).toContain('more than this system allows'), POLL);
   write('stop', '');
   expect([(await ended).code, read('out')]).toEqual([0, 'started\n']);
 });

@@ -9,7 +9,7 @@ import { captureIo, TestWorkspace } from '../../../testing/test-io.ts';
 const prepared = rolloutFixture();
 const bed = new TestWorkspace();
 afterAll(() => bed.remove());
-const eventually = async (check: () => unknown): Promise<unknown> => vi.waitFor(check, { timeout: 30_000, interval: 30 });
+const POLL = { interval: 30 };
 const read = (name: string): string => (existsSync(join(bed.cwd, name)) ? readFileSync(join(bed.cwd, name), 'utf8') : '');
 
 test('a shutdown after a published rollout does not write values that wait for a permit', async ({ onTestFinished }) => {
@@ -21,11 +21,11 @@ test('a shutdown after a published rollout does not write values that wait for a
   const env = { CONFMAN_ENDPOINT: n.bed.urls[1]!, CONFMAN_KEY: n.as('vic').key };
   const { io, ended } = captureIo(bed.cwd, { env, interrupted: stopping.signal });
   const rendering = runBuiltCli(['render', '-n', n.name, '--service', 'web', '--state', 'state', '--settle', '0s', 't:out'], io);
-  await eventually(async () => expect(await r.start()).toBe('open'));
+  await vi.waitFor(async () => expect(await r.start()).toBe('open'), POLL);
   await r.until({ counts: { accepted: 1 } });
   await r.control('advance');
   await r.until({ state: 'published' });
-  await eventually(() => expect(read('state')).toMatch(/value\W+1\W/));
+  await vi.waitFor(() => expect(read('state')).toMatch(/value\W+1\W/), POLL);
 
   const body = { sequence: 1, status: 'switching', values: 'other', namespaces: [{ namespace: n.name, keys: ['a'] }] };
   const headers = { ...r.headers('instance-2'), 'x-confman-service': 'web' };
@@ -33,7 +33,7 @@ test('a shutdown after a published rollout does not write values that wait for a
     state: 'granted',
   });
   await n.bed.api.put(`${n.path}/config/a`, { value: '2' });
-  await eventually(() => expect(ended(0).stderr).toContain('new values wait'));
+  await vi.waitFor(() => expect(ended(0).stderr).toContain('new values wait'), POLL);
   stopping.abort('SIGTERM');
   expect([await rendering, read('out')]).toEqual([0, '1']);
 });

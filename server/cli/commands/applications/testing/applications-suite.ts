@@ -80,7 +80,7 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
     expect(answer.ok, await answer.text()).toBe(true);
   }
 
-  const eventually = async (look: () => void): Promise<void> => vi.waitFor(look, { timeout: 60_000, interval: 20 });
+  const POLL = { interval: 20 };
 
   async function settings(values: Readonly<Record<string, string>>): Promise<void> {
     namespace = `following-${process.pid.toString(36)}-${drawn++}`;
@@ -109,13 +109,13 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
         ['/bin/sh', '-c', `'${process.execPath}' '${path('node.mjs')}'; exit 3`],
       ].map((program) => start(['run', '-n', namespace, '--', ...program]));
       const outputs = ['sh.out', 'py.out', 'node.out'];
-      await eventually(() => {
+      await vi.waitFor(() => {
         expect(outputs.map(read), runs.map(({ said }) => said()).join('')).toEqual(outputs.map(() => 'hello world\n'));
-      });
+      }, POLL);
       await ask('PUT', 'greeting', 'grüße "2"');
-      await eventually(() => {
+      await vi.waitFor(() => {
         expect(outputs.map(read), runs.map(({ said }) => said()).join('')).toEqual(outputs.map(() => 'hello world\ngrüße "2"\n'));
-      });
+      }, POLL);
     });
 
     test('starts with the last settings while the cluster is down, and goes on with the new ones', async () => {
@@ -132,22 +132,22 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
         'trap "exit 0" TERM; echo "$MODE" >> "$FOLDER/lkg.out"; while :; do sleep 0.1; done',
       ];
       const first = start(argv);
-      await eventually(() => {
+      await vi.waitFor(() => {
         expect(read('lkg.out')).toBe('one\n');
-      });
+      }, POLL);
       first.child.kill('SIGTERM');
       expect(await first.status).toBe(0);
       await ask('PUT', 'mode', 'two');
       line.open = false;
       const second = start(argv);
-      await eventually(() => {
+      await vi.waitFor(() => {
         expect(read('lkg.out'), second.said()).toBe('one\none\n');
-      });
+      }, POLL);
       expect(second.said()).toContain('using the last known good values of ');
       line.open = true;
-      await eventually(() => {
+      await vi.waitFor(() => {
         expect(read('lkg.out'), second.said()).toBe('one\none\ntwo\n');
-      });
+      }, POLL);
       const other = start(['run', '-n', namespace, '-n', 'x', '--wait', '1s', '--', 'true'], { CONFMAN_ENDPOINT: 'http://127.0.0.1:1' });
       expect(await other.status).toBe(125);
     });
@@ -155,14 +155,14 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
     test('ends the whole tree of its program with it, and ends as it does', async () => {
       await settings({ a: '1' });
       const tree = start(['run', '-n', namespace, '--', '/bin/sh', '-c', 'sleep 600 & echo $! > "$FOLDER/pid"; wait']);
-      await eventually(() => {
+      await vi.waitFor(() => {
         expect(read('pid')).toMatch(/\d\n/);
-      });
+      }, POLL);
       tree.child.kill('SIGTERM');
       expect(await tree.status).toBe(143);
-      await eventually(() => {
+      await vi.waitFor(() => {
         expect(() => process.kill(Number(read('pid')), 0)).toThrow('ESRCH');
-      });
+      }, POLL);
       writeFileSync(path('no-program'), 'x');
       const statuses: readonly (readonly [number, ...string[]])[] = [
         [7, '-n', namespace, '--', '/bin/sh', '-c', 'exit 7'],
@@ -184,16 +184,19 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
       const check = ['--health-command', 'test "$V" = good', '--min-uptime', '0s', '--state', 'fallback.state'];
       const argv = ['run', '-n', namespace, '--fallback', ...check, '--', '/bin/sh', '-c', script];
       const first = start(argv);
-      await eventually(() => expect(read('fallback.state'), first.said()).toContain('good'));
+      await vi.waitFor(() => expect(read('fallback.state'), first.said()).toContain('good'), POLL);
       await ask('PUT', 'v', 'crash');
-      await eventually(() => expect(read('fallback.out'), first.said()).toBe('good\ncrash\ngood\n'));
+      await vi.waitFor(() => expect(read('fallback.out'), first.said()).toBe('good\ncrash\ngood\n'), POLL);
       await ask('PUT', 'v', 'sick');
-      await eventually(() => expect(read('fallback.out'), first.said()).toMatch(/sick\n$/));
+      await vi.waitFor(() => expect(read('fallback.out'), first.said()).toMatch(/sick\n$/), POLL);
       first.child.kill('SIGTERM');
       await first.status;
       const second = start(argv);
-      await eventually(() => expect(second.said()).toContain('did not work at the last start (the health command exited with code 1)'));
-      await eventually(() => expect(read('fallback.out')).toBe('good\ncrash\ngood\nsick\ngood\n'));
+      await vi.waitFor(
+        () => expect(second.said()).toContain('did not work at the last start (the health command exited with code 1)'),
+        POLL,
+      );
+      await vi.waitFor(() => expect(read('fallback.out')).toBe('good\ncrash\ngood\nsick\ngood\n'), POLL);
       expect(first.said()).toContain('the program exited with code 1');
     });
 
@@ -215,13 +218,13 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
       writeFileSync(path('run.liquid'), 'port={{ config.port }}');
       const script = `trap 'cat "$FOLDER/run.conf" >> "$FOLDER/hup.out"' HUP; cat "$FOLDER/run.conf" >> "$FOLDER/hup.out"; while :; do sleep 0.05; done`;
       const run = start(['run', '-n', namespace, '--template', 'run.liquid:run.conf', '--signal', 'HUP', '--', '/bin/sh', '-c', script]);
-      await eventually(() => {
+      await vi.waitFor(() => {
         expect(read('hup.out'), run.said()).toBe('port=1');
-      });
+      }, POLL);
       await ask('PUT', 'port', '2');
-      await eventually(() => {
+      await vi.waitFor(() => {
         expect(read('hup.out'), run.said()).toBe('port=1port=2');
-      });
+      }, POLL);
     });
   });
 
@@ -237,27 +240,27 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
       // The command fails the first time it is run.
       const command = 'test -e "$FOLDER/tried" || { touch "$FOLDER/tried"; exit 1; }; cat etc/app.conf etc/new.conf >> rendered.out';
       const run = start(['render', '-n', namespace, `app.liquid:etc/app.conf:${command}`, `new.liquid:etc/new.conf:${command}`]);
-      await eventually(() => {
+      await vi.waitFor(() => {
         expect(read('rendered.out'), run.said()).toBe('11');
-      });
+      }, POLL);
       expect([statSync(path('etc/real.conf')).mode & 0o777, statSync(path('etc/new.conf')).mode & 0o777]).toEqual([0o640, 0o600]);
       await ask('PUT', 'name', 'b');
-      await eventually(() => {
+      await vi.waitFor(() => {
         expect(run.said()).toMatch(/undefined variable: .*absent.*line:1/);
-      });
+      }, POLL);
       expect(read('etc/real.conf')).toBe('1');
       await ask('DELETE', 'name');
       await ask('PUT', 'port', '2');
-      await eventually(() => {
+      await vi.waitFor(() => {
         expect(read('rendered.out'), run.said()).toBe('1122');
-      });
+      }, POLL);
       for (const expected of ['112222', '11222222']) {
         rmSync(path('etc/new.conf'));
         run.child.kill('SIGHUP');
-        await eventually(() => expect(read('rendered.out'), run.said()).toBe(expected));
+        await vi.waitFor(() => expect(read('rendered.out'), run.said()).toBe(expected), POLL);
       }
       await ask('PUT', 'port', '3');
-      await eventually(() => expect(read('etc/new.conf'), run.said()).toBe('3'));
+      await vi.waitFor(() => expect(read('etc/new.conf'), run.said()).toBe('3'), POLL);
       run.child.kill('SIGTERM');
       expect(await run.status).toBe(0);
     });
@@ -270,7 +273,7 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
       writeFileSync(path('held.sh'), `test -e held.ran && exit; until test -s held.pid; do sleep 0.05; done; ${first}`);
       const run = start(['render', '-n', namespace, 'held.liquid:held.conf:sh held.sh']);
       writeFileSync(path('held.pid'), String(run.child.pid));
-      await eventually(() => expect(run.said().match(/wrote .*held\.conf/g), run.said()).toHaveLength(2));
+      await vi.waitFor(() => expect(run.said().match(/wrote .*held\.conf/g), run.said()).toHaveLength(2), POLL);
       expect(read('held.conf')).toBe('1');
     });
 
@@ -282,9 +285,9 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
       writeFileSync(path('late.sh'), `test -e late.ran && exit; until test -s late.pid; do sleep 0.05; done; ${first}`);
       const run = start(['render', '-n', namespace, 'late.liquid:late.conf:sh late.sh']);
       writeFileSync(path('late.pid'), String(run.child.pid));
-      await eventually(() => expect(read('late.read')).toBe('yes\n'));
+      await vi.waitFor(() => expect(read('late.read')).toBe('yes\n'), POLL);
       await ask('PUT', 'unused', '1');
-      await eventually(() => expect(run.said().match(/wrote .*late\.conf/g), run.said()).toHaveLength(2));
+      await vi.waitFor(() => expect(run.said().match(/wrote .*late\.conf/g), run.said()).toHaveLength(2), POLL);
     });
 
     test('shows what it would change, writes once, and finishes a command that an end has cut off', async () => {

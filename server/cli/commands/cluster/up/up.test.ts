@@ -4,6 +4,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { freeClusterPort } from '../../../../../testing/harness/ports.ts';
+import { until } from '../../../../../testing/harness/until.ts';
 import { builtPrograms } from '../../../testing/built-cli.ts';
 import { nodeProgram } from './testing/fake-node.ts';
 import { type Ended, TestWorkspace } from '../../../testing/test-io.ts';
@@ -72,10 +73,6 @@ function alive(pid: number): boolean {
   } catch {
     return false;
   }
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 10));
 }
 
 describe('up', () => {
@@ -175,7 +172,7 @@ describe('up', () => {
     const { nodes } = JSON.parse(await firstLine(parent)) as Ready;
     expect(nodes.map(({ pid }) => alive(pid))).toEqual([true, true, true]);
     parent.kill('SIGKILL');
-    await until(() => nodes.every(({ pid }) => !alive(pid)));
+    await until('the nodes have ended', () => nodes.every(({ pid }) => !alive(pid)), { timeoutMs: Infinity, intervalMs: 10 });
     expect(nodes.map(({ id }) => log(id).includes('stop input'))).toEqual([true, true, true]);
   });
 
@@ -188,7 +185,7 @@ describe('up', () => {
       env: { ...process.env, TEST_STUBBORN: 'n1' },
       cwd: bed.cwd,
     });
-    await until(() => child.logTail().includes('up '));
+    await until('the node has logged its start', () => child.logTail().includes('up '), { timeoutMs: Infinity, intervalMs: 10 });
     expect(await child.stop(50)).toBe(true);
     expect(child.exit).toEqual({ code: null, signal: 'SIGKILL' });
     expect(await child.stop(50)).toBe(false);
