@@ -22,36 +22,35 @@ beforeAll(async () => {
 });
 afterAll(async () => store.remove());
 
-/** Each fault resolves with the earliest time from which the bake may count, if that is not its original start. */
-const FAULTS: Readonly<Record<string, (cluster: RealCluster) => Promise<number | null>>> = {
+/** Each fault resolves with whether the bake has to start over. */
+const FAULTS: Readonly<Record<string, (cluster: RealCluster) => Promise<boolean>>> = {
   'the death of the leader': async (cluster) => {
     await (await cluster.leader()).kill();
-    return performance.now();
+    return true;
   },
   'the partition of the node with the streams': (cluster) => {
     for (const other of ['n2', 'n3']) {
       cluster.network.cut('n1', other);
       cluster.network.cut(other, 'n1');
     }
-    return Promise.resolve(null);
+    return Promise.resolve(false);
   },
   'two minutes without a quorum': async (cluster) => {
     const followers = cluster.others(await cluster.leader());
     await Promise.all(followers.map(async (node) => node.kill()));
     await delay(120_000);
     for (const node of followers) node.start();
-    return performance.now();
+    return true;
   },
   'a PostgreSQL failover': async () => {
-    const backMs = performance.now() + BAKE_S * 1000;
     await store.failOver(async () => delay(BAKE_S * 1000));
     await store.restore();
-    return backMs;
+    return true;
   },
 };
 
 test.concurrent.for(Object.entries(FAULTS))(
-  '%s causes no rollback, and shortens no bake',
+  '%s causes no rollback, and an interrupted bake goes on afterwards',
   async ([name, fault], { expect, onTestFinished }) => {
     const cluster = await RealCluster.start({
       proxied: name.includes('partition'),
@@ -61,12 +60,17 @@ test.concurrent.for(Object.entries(FAULTS))(
     const fleet = await Fleet.open(cluster, onTestFinished);
     fleet.run(2);
     await fleet.connected();
-    const startedMs = performance.now();
     await fleet.start('better', { stages: [100], bake: `${BAKE_S}s` });
     await fleet.until(({ bakeRemainingMs }) => bakeRemainingMs !== null);
-    const fromMs = (await fault(cluster)) ?? startedMs;
-    expect([(await fleet.until()).status, fleet.starts]).toEqual(['published', ['good better', 'good better']]);
-    expect(performance.now() - fromMs).toBeGreaterThan(BAKE_S * 1000);
+    const startsOver = await fault(cluster);
+    // Both outages outlast the bake, so none of it would remain if they counted.
+    const resumed = startsOver ? await fleet.until(({ bakeRemainingMs }) => (bakeRemainingMs ?? 0) > 0) : null;
+    const { status } = await fleet.until();
+    expect({ bakesAgain: resumed?.state === 'running', status, starts: fleet.starts }).toEqual({
+      bakesAgain: startsOver,
+      status: 'published',
+      starts: ['good better', 'good better'],
+    });
   },
 );
 

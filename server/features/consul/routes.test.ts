@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import type { ReaderList } from '../../../lib/contract/schemas/readers.ts';
+import { Waits } from '../../services/routing/waits.ts';
 import { type TestApis, startTestApis } from '../testing/test-api.ts';
 
 /** Time limit that is long enough on a busy machine. */
@@ -250,9 +251,14 @@ describe('access', () => {
   test('lets a watch of the catalog wait, unless its index is from elsewhere', async () => {
     const { index } = await ask('catalog/services?wait=10m&index=-1');
     expect((await ask('catalog/services?wait=10m&index=77')).index).toBe(index);
-    const began = performance.now();
-    expect(await ask(`catalog/services?wait=200ms&index=${index}`)).toMatchObject({ status: 200, text: '{}', index });
-    expect(performance.now() - began).toBeGreaterThan(190);
+    let endPause = (): void => undefined;
+    const paused = new Promise<boolean>((resolve) => (endPause = () => resolve(true)));
+    const pause = vi.spyOn(Waits.prototype, 'pause').mockReturnValueOnce(paused);
+    const watch = ask(`catalog/services?wait=5m&index=${index}`);
+    await vi.waitFor(() => expect(pause).toHaveBeenCalledWith(300_000, Infinity, expect.anything()));
+    expect(await Promise.race([watch, ask('catalog/nodes').then(() => 'still waiting')])).toBe('still waiting');
+    endPause();
+    expect(await watch).toMatchObject({ status: 200, text: '{}', index });
   });
 });
 
