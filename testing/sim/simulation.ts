@@ -17,6 +17,7 @@ import { Random } from './random.ts';
 import { Scheduler } from './scheduler.ts';
 import { type NodeWatcher, SimNode, type Tampering } from './sim-node.ts';
 import type { StateWatcher } from './state-disk.ts';
+import { Supervisor } from './supervisor.ts';
 
 export interface SimulationOptions extends ProfileOverrides {
   readonly seed: number;
@@ -62,15 +63,13 @@ export class Simulation {
   readonly #profile: Profile;
   readonly #random: Random;
   readonly #scheduler: Scheduler;
+  readonly #supervisor: Supervisor<SimNode>;
   readonly #nodes: readonly SimNode[];
   /** The main group first. */
   readonly #worlds: readonly [GroupWorld, ...GroupWorld[]];
   readonly #nemesis: Nemesis;
   /** Null: data stays in its group. */
   readonly #moves: MoveWorld | null;
-  /** Reads that wait for a node to apply something. */
-  readonly #looks = new Map<SimNode, (() => boolean)[]>();
-  #alarm: Error | null = null;
   #clientsActive = true;
   #installs = 0;
   #changes = 0;
@@ -80,12 +79,13 @@ export class Simulation {
     this.#random = new Random(options.seed);
     this.#profile = drawProfile(this.#random.fork('profile'), options);
     this.#scheduler = new Scheduler(this.#random.fork('order'));
+    this.#supervisor = new Supervisor(this.#scheduler, options.trace, () => this.#look());
     const network = new SimNetwork(this.#scheduler, this.#random.fork('network'));
     this.#nodes = this.#makeNodes(network);
     const others = this.#otherGroups();
     const world = (group: string): GroupWorld => new GroupWorld(group, this.#nodes, !this.#profile.moves);
     this.#worlds = [world(DEFAULT_GROUP), ...others.map(world)];
-    const trace = (line: () => string): void => this.#trace(line);
+    const trace = (line: () => string): void => this.#supervisor.trace(line);
     this.#moves = this.#profile.moves ? this.#moveWorld(others) : null;
     this.#nemesis = new Nemesis({
       scheduler: this.#scheduler,
@@ -109,8 +109,8 @@ export class Simulation {
       groups,
       clients: this.#profile.clients + 2,
       active: () => this.#clientsActive,
-      failed: (error) => this.#failed(error),
-      trace: (line) => this.#trace(line),
+      failed: (error) => this.#supervisor.failed(error),
+      trace: (line) => this.#supervisor.trace(line),
     });
   }
 
@@ -175,18 +175,18 @@ export class Simulation {
       for (const node of this.#nodes) node.boot();
       if (this.#moves === null) this.#startClients();
       else this.#moves.start();
-      await this.#pass(this.#profile.chaosMs, () => false);
+      await this.#supervisor.pass(this.#profile.chaosMs, () => false);
       this.#nemesis.makePeace();
-      this.#trace(() => 'peace');
+      this.#supervisor.trace(() => 'peace');
       await this.#demandProgress();
     } catch (error) {
-      this.#failed(error);
+      this.#supervisor.failed(error);
     }
     for (const node of this.#nodes) node.close();
     const { events, trace, nowMs } = this.#scheduler;
     return {
       seed: this.#options.seed,
-      alarm: this.#alarm,
+      alarm: this.#supervisor.alarm,
       atMs: nowMs,
       events,
       traceHash: trace,
@@ -234,22 +234,13 @@ export class Simulation {
         history: world.history,
         safety: world.safety,
         ledger: world.ledger,
-        onPublished: (node, look) => void this.#looksAt(node).push(look),
-        failed: (error) => this.#failed(error),
-        trace: (line) => this.#trace(line),
+        onPublished: (node, look) => void this.#supervisor.looksAt(node).push(look),
+        failed: (error) => this.#supervisor.failed(error),
+        trace: (line) => this.#supervisor.trace(line),
         active: () => this.#clientsActive,
       });
       client.start();
     }
-  }
-
-  async #pass(ms: number, done: () => boolean): Promise<void> {
-    await this.#scheduler.run(
-      this.#scheduler.nowMs + ms,
-      () => this.#look(),
-      () => this.#alarm !== null || done(),
-    );
-    if (this.#alarm !== null) throw this.#alarm;
   }
 
   #look(): void {
@@ -269,7 +260,7 @@ export class Simulation {
       moves === null ? this.#worlds.map(({ ledger }) => ledger.acks.size) : [moves.truth.acknowledged];
     const before = acked();
     const isEnough = (): boolean => acked().every((count, place) => count > (before[place] ?? 0) + this.#profile.clients);
-    await this.#pass(SETTLE_MS, () => isEnough() && (moves === null || moves.complete));
+    await this.#supervisor.pass(SETTLE_MS, () => isEnough() && (moves === null || moves.complete));
     for (const [place, count] of acked().entries())
       assert(
         count > (before[place] ?? 0),
@@ -277,7 +268,7 @@ export class Simulation {
       );
     this.#clientsActive = false;
     const isAtRest = (): boolean => this.#worlds.every(({ converged }) => converged) && (moves === null || moves.settled);
-    await this.#pass(SETTLE_MS, () => this.#nemesis.mended && isAtRest());
+    await this.#supervisor.pass(SETTLE_MS, () => this.#nemesis.mended && isAtRest());
     assert(this.#nemesis.mended, () => `a lost disk has no successor that votes within ${SETTLE_MS} ms after everything was healed`);
     for (const world of this.#worlds) world.checkEnd();
     moves?.checkEnd();
@@ -288,31 +279,31 @@ export class Simulation {
   #watcher(): NodeWatcher {
     return {
       sent: (node, group, message) => {
-        this.#guarded(() => this.#world(group).safety.sent(node, message));
+        this.#supervisor.guarded(() => this.#world(group).safety.sent(node, message));
         if (message.type === 'vote-resp' && message.granted) this.#nemesis.reached(node, 'vote');
         if (message.type === 'app' && message.entries.length > 0) this.#nemesis.reached(node, 'leader');
         this.#scheduler.note(message.term);
       },
       appending: (node) => this.#nemesis.reached(node, 'append'),
       confirmed: (node, groups) => {
-        for (const group of groups) this.#guarded(() => this.#world(group).safety.confirmed(node));
+        for (const group of groups) this.#supervisor.guarded(() => this.#world(group).safety.confirmed(node));
         this.#nemesis.reached(node, 'confirm');
       },
       state: (node, group) => this.#stateWatcher(node, this.#world(group)),
       published: (node, group) => this.#published(node, this.#world(group)),
-      awaited: (node) => this.#looksAt(node).length > 0,
+      awaited: (node) => this.#supervisor.looksAt(node).length > 0,
       quarantined: (node, reason) => {
-        if (!node.damaged) this.#failed(new InvariantError(`${node.name} goes out of service: ${reason}`));
+        if (!node.damaged) this.#supervisor.failed(new InvariantError(`${node.name} goes out of service: ${reason}`));
       },
       fatal: (node, reason, error) => {
-        this.#trace(() => `${node.name} ends: ${reason}: ${error.message}`);
+        this.#supervisor.trace(() => `${node.name} ends: ${reason}: ${error.message}`);
         if (node.diskFails && error.name === 'LogWriteError') this.#nemesis.ended(node);
-        else this.#failed(new InvariantError(`${node.name} ends: ${reason}: ${error.message}`, { cause: error }));
+        else this.#supervisor.failed(new InvariantError(`${node.name} ends: ${reason}: ${error.message}`, { cause: error }));
       },
       booted: (node, life) => this.#moves?.booted(node, life),
       removed: (node) => this.#nemesis.removed(node),
-      failed: (error) => this.#failed(error),
-      trace: (line) => this.#trace(line),
+      failed: (error) => this.#supervisor.failed(error),
+      trace: (line) => this.#supervisor.trace(line),
     };
   }
 
@@ -320,7 +311,7 @@ export class Simulation {
     return {
       applying: (inputs) => {
         const term = node.node?.host?.replica(group)?.status().term ?? Number.MAX_SAFE_INTEGER;
-        this.#guarded(() => {
+        this.#supervisor.guarded(() => {
           for (const { entry } of inputs) {
             assert(
               node.durable.group(group).has(entry.index, entry.term),
@@ -331,7 +322,7 @@ export class Simulation {
         });
       },
       applied: (machine, inputs, results) => {
-        this.#guarded(() => {
+        this.#supervisor.guarded(() => {
           for (const result of results) history.applied(node.name, result);
           readReplicas.applied(machine, this.#scheduler.nowMs);
         });
@@ -345,44 +336,14 @@ export class Simulation {
     };
   }
 
-  #looksAt(node: SimNode): (() => boolean)[] {
-    const looks = this.#looks.get(node) ?? [];
-    this.#looks.set(node, looks);
-    return looks;
-  }
-
   #published(node: SimNode, { group, safety, readReplicas }: GroupWorld): void {
     const live = node.stateDisk.group(group).live;
     if (live !== null) safety.configured(live.confState());
-    this.#guarded(() => safety.published(node));
+    this.#supervisor.guarded(() => safety.published(node));
     const host = node.node?.host;
     if (host?.replica(group)?.isReadReplica === true)
-      this.#guarded(() => readReplicas.published(node.name, host.view(group), this.#scheduler.nowMs));
-    const looks = this.#looksAt(node);
-    if (looks.length > 0)
-      this.#looks.set(
-        node,
-        looks.filter((look) => !look()),
-      );
-  }
-
-  /** A checker must not change what the code under test does: its alarm is kept, not thrown through it. */
-  #guarded(check: () => void): void {
-    try {
-      check();
-    } catch (error) {
-      this.#failed(error);
-    }
-  }
-
-  #failed(error: unknown): void {
-    if (this.#alarm !== null) return;
-    this.#alarm = error instanceof Error ? error : new Error(String(error));
-    this.#trace(() => `ALARM: ${this.#alarm?.message ?? ''}`);
-  }
-
-  #trace(line: () => string): void {
-    this.#options.trace?.(`${this.#scheduler.nowMs.toFixed(2).padStart(9)} ${line()}`);
+      this.#supervisor.guarded(() => readReplicas.published(node.name, host.view(group), this.#scheduler.nowMs));
+    this.#supervisor.published(node);
   }
 }
 

@@ -13,6 +13,7 @@ import { REFERENCE } from '../machines.ts';
 import { CALM, SimNetwork } from '../network.ts';
 import { Random } from '../random.ts';
 import { Scheduler } from '../scheduler.ts';
+import { Supervisor } from '../supervisor.ts';
 import { LogClient } from './log-client.ts';
 import { checkHistory } from './check-history.ts';
 import { LogSimNode } from './log-sim-node.ts';
@@ -59,6 +60,7 @@ class LogSimulation {
   readonly #hasLosses: boolean;
   readonly #random: Random;
   readonly #scheduler: Scheduler;
+  readonly #supervisor: Supervisor<LogSimNode>;
   readonly #stores: Stores;
   readonly #network: SimNetwork;
   readonly #nodes: readonly LogSimNode[];
@@ -66,10 +68,8 @@ class LogSimulation {
   readonly #history: RecordedOperation[] = [];
   readonly #acknowledged = new Map<string, LogPosition>();
   readonly #never = new Set<string>();
-  readonly #looks = new Map<LogSimNode, (() => boolean)[]>();
   /** What was applied at each term and index, by whomever. */
   readonly #applied = new Map<string, string>();
-  #alarm: Error | null = null;
   #isActive = true;
   #isPeace = false;
   readonly #truth = new Oracle();
@@ -85,7 +85,8 @@ class LogSimulation {
     this.#options = options;
     this.#random = new Random(options.seed);
     this.#scheduler = new Scheduler(this.#random.fork('order'));
-    this.#stores = new Stores(this.#scheduler, this.#random.fork('stores'), (error) => this.#failed(error));
+    this.#supervisor = new Supervisor(this.#scheduler, options.trace);
+    this.#stores = new Stores(this.#scheduler, this.#random.fork('stores'), (error) => this.#supervisor.failed(error));
     this.#network = new SimNetwork(this.#scheduler, this.#random.fork('network'));
     this.#hasLosses = options.world === 'losses';
     // It takes three to know who is wrong.
@@ -105,19 +106,20 @@ class LogSimulation {
       checkpoints: { walBytes: 8000, aheadBytes: 1e9, restBytes: 0, intervalMs: 2_000 },
       watcher: {
         applying: (inputs) => {
-          for (const { entry } of inputs) this.#guarded(() => this.#learn(name, `${entry.term}:${entry.index}`, entry.data));
+          for (const { entry } of inputs) this.#supervisor.guarded(() => this.#learn(name, `${entry.term}:${entry.index}`, entry.data));
         },
         applied: () => undefined,
         point: () => undefined,
       },
-      published: (node) => this.#published(node),
-      failed: (error) => this.#failed(error),
+      published: (node) => this.#supervisor.published(node),
+      failed: (error) => this.#supervisor.failed(error),
       parted: (node) => {
         this.#parted += 1;
-        this.#trace(() => `${node.name} gives its state up`);
-        if (this.#options.world === 'honest') this.#failed(new Error(`${node.name} gives its state up, although nothing was lost`));
+        this.#supervisor.trace(() => `${node.name} gives its state up`);
+        if (this.#options.world === 'honest')
+          this.#supervisor.failed(new Error(`${node.name} gives its state up, although nothing was lost`));
       },
-      trace: (line) => this.#trace(line),
+      trace: (line) => this.#supervisor.trace(line),
     });
   }
 
@@ -131,18 +133,18 @@ class LogSimulation {
   async run(): Promise<LogSimulationResult> {
     try {
       await this.#begin();
-      await this.#pass(CHAOS_MS, () => false);
+      await this.#supervisor.pass(CHAOS_MS, () => false);
       this.#makePeace();
       await this.#demandProgress();
       this.#judge();
     } catch (error) {
-      this.#failed(error);
+      this.#supervisor.failed(error);
     }
     for (const node of this.#nodes) this.#count(node);
     for (const node of this.#nodes) node.close();
     return {
       seed: this.#options.seed,
-      alarm: this.#alarm,
+      alarm: this.#supervisor.alarm,
       counts: {
         entries: this.#applied.size,
         acknowledged: this.#acknowledged.size,
@@ -183,9 +185,9 @@ class LogSimulation {
         never: this.#never,
         refused: (node, { term, index }) => {
           if (this.#options.world === 'honest')
-            this.#failed(new Error(`${node.name} does not know the version ${term}:${index} that was given out`));
+            this.#supervisor.failed(new Error(`${node.name} does not know the version ${term}:${index} that was given out`));
         },
-        onPublished: (node, look) => void this.#looksAt(node).push(look),
+        onPublished: (node, look) => void this.#supervisor.looksAt(node).push(look),
         active: () => this.#isActive,
       });
       this.#clients.push(client);
@@ -249,7 +251,7 @@ class LogSimulation {
       'take-over': () => node.run(() => node.node?.replica?.takeOver()),
     };
     const kind = random.pick(Object.keys(faults));
-    this.#trace(() => `fault: ${kind} (${node.name})`);
+    this.#supervisor.trace(() => `fault: ${kind} (${node.name})`);
     faults[kind]?.();
   }
 
@@ -275,30 +277,21 @@ class LogSimulation {
     this.#network.healAll();
     this.#network.conditions = CALM;
     for (const node of this.#nodes) node.resume();
-    this.#trace(() => 'peace');
+    this.#supervisor.trace(() => 'peace');
   }
 
   // ------------------------------------------------------------------------------------------------- what must hold
 
-  async #pass(ms: number, done: () => boolean): Promise<void> {
-    await this.#scheduler.run(
-      this.#scheduler.nowMs + ms,
-      () => undefined,
-      () => this.#alarm !== null || done(),
-    );
-    if (this.#alarm !== null) throw this.#alarm;
-  }
-
   async #demandProgress(): Promise<void> {
     const before = this.#acknowledged.size;
-    await this.#pass(SETTLE_MS, () => {
+    await this.#supervisor.pass(SETTLE_MS, () => {
       this.#administer();
       return this.#acknowledged.size > before + 2 * CLIENTS;
     });
     assert(this.#acknowledged.size > before, () => `no write was acknowledged within ${SETTLE_MS} ms after everything was healed`);
     this.#isActive = false;
-    await this.#pass(SETTLE_MS, () => this.#nodes.every((node) => this.#isLevel(node)));
-    await this.#pass(SETTLE_MS, () => this.#nodes.every((node) => this.#isRight(node)));
+    await this.#supervisor.pass(SETTLE_MS, () => this.#nodes.every((node) => this.#isLevel(node)));
+    await this.#supervisor.pass(SETTLE_MS, () => this.#nodes.every((node) => this.#isRight(node)));
     for (const node of this.#nodes) assert(this.#isRight(node), () => `the state of ${node.name} is not what the log leads to`);
     for (const node of this.#nodes)
       assert(this.#isLevel(node), () => `${node.name} has not come to the end of the log after everything was healed`);
@@ -334,42 +327,6 @@ class LogSimulation {
       never: this.#never,
       losses: this.#hasLosses ? { isNoticed: this.#parted + this.#powerLosses + this.#wiped > 0 } : null,
     });
-  }
-
-  // ------------------------------------------------------------------------------------------------- what nodes tell
-
-  #looksAt(node: LogSimNode): (() => boolean)[] {
-    const looks = this.#looks.get(node) ?? [];
-    this.#looks.set(node, looks);
-    return looks;
-  }
-
-  #published(node: LogSimNode): void {
-    const looks = this.#looksAt(node);
-    if (looks.length > 0)
-      this.#looks.set(
-        node,
-        looks.filter((look) => !look()),
-      );
-  }
-
-  /** A checker must not change what the code under test does: its alarm is kept, not thrown through it. */
-  #guarded(check: () => void): void {
-    try {
-      check();
-    } catch (error) {
-      this.#failed(error);
-    }
-  }
-
-  #failed(error: unknown): void {
-    if (this.#alarm !== null) return;
-    this.#alarm = error instanceof Error ? error : new Error(String(error));
-    this.#trace(() => `ALARM: ${this.#alarm?.message ?? ''}`);
-  }
-
-  #trace(line: () => string): void {
-    this.#options.trace?.(`${this.#scheduler.nowMs.toFixed(2).padStart(9)} ${line()}`);
   }
 }
 
