@@ -25,9 +25,9 @@ export function getPlan(cluster: ConfmanCluster, token: string | null): RequestP
   return { method: 'GET', path: `${ENTRY_PATH}/r{n}`, headers, first: 0, count: KEYS };
 }
 
-/** Writes the entries that are read later. @returns a token that covers all of them, and the answer to a read of one of them */
+/** Writes the entries that are read later. @returns a token that covers all of them, and the response to a read of one of them */
 export async function seed(cluster: ConfmanCluster, leader: ConfmanNode): Promise<{ readonly token: string; readonly body: string }> {
-  // `fetch` is used because both doors are asked, and Next.js answers in chunks, which `Connection` cannot read.
+  // `fetch` is used because this serves both entry points, and Next.js responds in chunks, which `Connection` cannot read.
   const send = async ({ method, path, headers, body }: RequestPlan, n: number): Promise<Response> =>
     fetch(`http://127.0.0.1:${leader.port}${path.replace('{n}', paddedNumber(n))}`, { method, headers, body: body ?? null });
   const writes = putPlan(cluster, 'r', KEYS);

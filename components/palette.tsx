@@ -145,7 +145,7 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose, onSignOut
     },
     { label: 'Actions', items: actions.filter(fits(wanted)) },
     {
-      // Matches in values come last, because a matching name is more likely to be what the reader wants.
+      // Matches in values come last, because a matching name is more likely to be what the user wants.
       label: 'Search',
       items:
         wanted === ''

@@ -1,5 +1,5 @@
-// Asks the registry for known vulnerabilities in the packages that ship. Exits with 0 if there are none, with 1 if there are some, and with
-// NOT_RUN if the registry did not answer, because then nothing is known.
+// Queries the registry for known vulnerabilities in the packages that ship. Exits with 0 if there are none, with 1 if there are some, and
+// with NOT_RUN if the registry did not respond, because then nothing is known.
 
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';

@@ -3,7 +3,7 @@ import { checkAudit, shippedPackages } from './audit.mjs';
 
 const report = (vulnerabilities: object): string => JSON.stringify({ auditReportVersion: 2, vulnerabilities });
 
-test('passes what is clean, fails what is known to be weak, and never takes silence for either', () => {
+test('passes a clean report, fails on vulnerabilities, and treats a missing report as neither', () => {
   const shipped = new Set(['a', 'b']);
   expect(checkAudit(report({}), shipped).kind).toBe('clean');
   expect(checkAudit(report({ a: { severity: 'low', range: '<1' } }), shipped)).toEqual({ kind: 'clean', text: 'low: a <1' });
@@ -15,7 +15,7 @@ test('passes what is clean, fails what is known to be weak, and never takes sile
   expect(checkAudit('{}', shipped).kind).toBe('not-run');
 });
 
-test('takes for shipped what is installed or bundled, with all that it stands on, and no tool', () => {
+test('counts installed and bundled packages as shipped, with their dependencies, but no tools', () => {
   const packages = {
     '': { dependencies: { next: '1' } },
     'node_modules/next': { dependencies: { postcss: '1' }, optionalDependencies: { sharp: '1' } },

@@ -65,7 +65,8 @@ const inputs = [...Object.keys(result.metafile.inputs), ...SETTINGS].filter((inp
 writeStamp(ROOT, stampFile('server'), { inputs: [...new Set(inputs)], outputs, startedAtMs });
 
 /**
- * Returns what tells these programs from those of any other build. Equal sources give the same on every machine, with or without git.
+ * Returns an id that distinguishes these programs from those of any other build. Equal sources give the same on every machine, with or
+ * without git.
  * @param {readonly { path: string, contents: Uint8Array }[]} programs
  */
 function idOf(programs) {

@@ -47,7 +47,7 @@ export function isBuilt(parts) {
 
 /** @param {Part} part */
 async function run(part) {
-  // The channel tells the build when this process has been killed.
+  // The channel notifies the build when this process has been killed.
   const child = spawn(process.execPath, [join(ROOT, 'scripts', `build-${part}.mjs`)], { cwd: ROOT, stdio: ['ignore', 2, 2, 'ipc'] });
   const [status, signal] = /** @type {[number | null, string | null]} */ (await once(child, 'exit'));
   if (status !== 0) throw new SetupError(`Building the ${part} failed (${status ?? signal}); the messages above say why.`);

@@ -9,7 +9,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
-/** Stands in for Next: refuses to build beside another one, and does not come to an end as long as `slow` is there. */
+/** A fake Next: it refuses to build beside another one, and does not finish while the file `slow` exists. */
 const NEXT = `
   const { existsSync, mkdirSync, readFileSync, writeFileSync } = require('node:fs');
   const isAlive = (pid) => { try { return process.kill(pid, 0); } catch { return false; } };

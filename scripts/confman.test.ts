@@ -99,7 +99,7 @@ describe('./confman', () => {
     expect(away).toMatchObject({ stdout: '{"greeting":"hello","args":["fail","5"]}\n', code: 5 });
   });
 
-  test('builds once when several come at the same time', async () => {
+  test('builds once when several start at the same time', async () => {
     const runs = await Promise.all(['a', 'b', 'c', 'd'].map(async (name) => run([name])));
     expect(runs.map(({ stdout }) => stdout)).toEqual(['a', 'b', 'c', 'd'].map((name) => `{"greeting":"hello","args":["${name}"]}\n`));
     expect(runs.filter(({ stderr }) => stderr.includes('built the server'))).toHaveLength(1);
@@ -112,7 +112,7 @@ describe('./confman', () => {
     expect(await once(child, 'exit')).toEqual([7, null]);
   });
 
-  test('says what is wrong and answers nothing when the sources do not build', async () => {
+  test('reports the error and prints no result when the sources do not build', async () => {
     put('server/cli/greeting.ts', 'export const greeting = ;\n');
     const broken = await run(['ls']);
     expect(broken).toMatchObject({ stdout: '', code: 1 });
@@ -180,7 +180,7 @@ describe('isSameTree', () => {
     { when: 'an optional package is for another platform', installed: { 'node_modules/a': { version: '1.0.0' } }, same: true },
     { when: 'a version differs', installed: { 'node_modules/a': { version: '1.0.1' } }, same: false },
     { when: 'a package is missing', installed: { 'node_modules/b': { version: '2.0.0' } }, same: false },
-  ])('answers $same when $when', ({ installed, same }) => {
+  ])('returns $same when $when', ({ installed, same }) => {
     expect(isSameTree(lockfile, { packages: installed })).toBe(same);
   });
 });

@@ -1,4 +1,4 @@
-// Health check of the container image, which has no curl. Exits with 0 if the node of this container answers.
+// Health check of the container image, which has no curl. Exits with 0 if the node of this container responds.
 
 import { request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';

@@ -24,7 +24,7 @@ export class SetupError extends Error {
 }
 
 /**
- * Reports progress to the user on standard error. Standard output is for the answer of the command.
+ * Reports progress to the user on standard error. Standard output is for the result of the command.
  * @param {string} message
  */
 export function say(message) {

@@ -15,7 +15,7 @@ const POLL_MS = 100;
 /** @typedef {{ number: number, holder: Holder | null }} LockState `holder` is null when the lock is free. */
 
 /**
- * Returns when a process started, in the kernel's own unit; '' if the system does not tell, and 'gone' if the process has ended.
+ * Returns when a process started, in the kernel's own unit; '' if the system does not report it, or the process has exited.
  * @param {number} pid
  */
 export function startOf(pid) {

@@ -27,7 +27,7 @@ function deadPid(): number {
 }
 
 describe('withLock', () => {
-  test('lets one in at a time, whoever comes', async () => {
+  test('admits one process at a time', async () => {
     const journal = join(directory, 'journal');
     // Each process records when it enters and when it leaves. In between it gives the others every chance to enter too.
     const program = `
@@ -45,7 +45,7 @@ describe('withLock', () => {
     expect(readFileSync(journal, 'utf8')).toBe('in\nout\n'.repeat(6));
   });
 
-  test('takes the lock over from a process that is gone', async () => {
+  test('takes the lock over from a process that has exited', async () => {
     writeFileSync(`${path}.7`, JSON.stringify({ pid: deadPid(), startedAt: '' }));
     const waits: number[] = [];
     const result = await withLock(
@@ -57,7 +57,7 @@ describe('withLock', () => {
     expect(waits).toEqual([]);
   });
 
-  test.runIf(startOf(process.pid) !== '')('takes the lock over when a later process only has the same number', async () => {
+  test.runIf(startOf(process.pid) !== '')('takes the lock over when a later process has reused the pid', async () => {
     writeFileSync(`${path}.7`, JSON.stringify({ pid: process.pid, startedAt: `${startOf(process.pid)}0` }));
     expect(
       await withLock(
@@ -68,7 +68,7 @@ describe('withLock', () => {
     ).toBe('done');
   });
 
-  test('waits for a living holder, and says so once', async () => {
+  test('waits for a live holder, and reports that once', async () => {
     const order: string[] = [];
     const first = withLock(
       path,

@@ -30,7 +30,7 @@ async function download(url) {
 }
 
 /**
- * Returns the way that unpacks an archive of the makers of Node.js, if it has the checksum that they have published.
+ * Returns an installer that unpacks an official Node.js archive, if it has the published checksum.
  * @param {string} site
  * @returns {import('./tools.mjs').Way}
  */

@@ -59,7 +59,7 @@ afterEach(async () => {
   rmSync(directory, { recursive: true });
 });
 
-test('unpacks the archive of the makers', async () => {
+test('unpacks the official archive', async () => {
   const programs = await ensureTool(tool, join(directory, 'tools'));
   expect(execFileSync(join(programs ?? '', 'node'), { encoding: 'utf8' })).toBe('it runs\n');
 });

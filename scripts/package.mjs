@@ -20,7 +20,7 @@ function pack(folder, target) {
     stdio: ['ignore', 'pipe', 2],
   });
   if (run.status !== 0) throw new SetupError(`npm pack failed in ${folder}; the messages above say why.`);
-  // The output of scripts comes before npm's answer.
+  // The output of scripts comes before npm's JSON.
   const answer = /** @type {unknown} */ (JSON.parse(run.stdout.slice(run.stdout.search(/^[[{]/m))));
   const [packed] = /** @type {{ filename: string }[]} */ (Object.values(/** @type {object} */ (answer)));
   if (packed === undefined) throw new SetupError(`npm pack made no file in ${folder}.`);

@@ -4,10 +4,13 @@
  * @typedef {object} Stage
  * @property {string} name for `--only`
  * @property {string} title
- * @property {'check' | 'audit' | 'vitest' | 'playwright'} kind how its outcome is counted; a check counts as one test, an audit that got no answer as one skipped
+ * @property {'check' | 'audit' | 'vitest' | 'playwright'} kind how its outcome is counted; a check counts as one test, an audit that got no
+ * response as one skipped
  * @property {readonly string[]} command a program of node_modules/.bin, or node, and its arguments; reporters are added by kind
- * @property {'packages' | 'installation' | 'build'} needs what must be there before: packages as they come, SQLite compiled as well, or what `npm run build` makes too
- * @property {'waits' | 'computes'} [beside] it runs beside the stages after it: as one that waits much and leaves processors idle, or as one that only computes, in which nothing depends on time, and which takes what all others leave
+ * @property {'packages' | 'installation' | 'build'} needs what must be there before: packages as they come, SQLite compiled as well, or
+ * what `npm run build` makes too
+ * @property {'waits' | 'computes'} [beside] it runs concurrently with later stages: `waits` if it mostly leaves processors idle, `computes`
+ * if it is CPU-bound and independent of time, so it gets the lowest priority
  * @property {true} [apart] it begins when the stages that wait have ended
  * @property {number} minutesMax a stage that takes longer hangs: it is ended and has failed
  */
@@ -29,7 +32,7 @@ const vitest = (name, title, needs, minutesMax) => ({
 });
 
 /**
- * What the stages that start nodes stand on. The stages between it and the first of those run while it is made.
+ * The build that the stages which start nodes depend on. The stages between it and the first of those run while it is made.
  * @type {Stage}
  */
 export const BUILD = {

@@ -45,7 +45,7 @@ test('is stale when a content of the same size has changed', () => {
   expect(whyStale(root, stamp, [])).toBe('src/a.ts has changed');
 });
 
-test('is stale when an input is gone, or new, or an output is missing, or nothing was ever built', () => {
+test('is stale when an input is deleted, or new, or an output is missing, or nothing was ever built', () => {
   put('src/c.ts', 'c');
   expect(whyStale(root, stamp, filesUnder(root, 'src'))).toBe('src/c.ts is new');
   expect(whyStale(root, stamp, [])).toBeNull();

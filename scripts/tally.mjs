@@ -22,10 +22,10 @@ import { stripVTControlCharacters } from 'node:util';
 
 /** @typedef {{ stats: { expected: number, unexpected: number, flaky: number, skipped: number }, suites?: PlaywrightSuite[], errors?: { message?: string }[] }} PlaywrightReport */
 
-/** Of the tests of a stage that failed, so many are named at its end. All are in what it printed. */
+/** Most failed tests that are named at the end of a stage. Its output has all of them. */
 const NAMED_MAX = 20;
 
-/** Lines of a message that say what was expected and what came, mostly. */
+/** Lines of a failure message that are shown. They usually include the expected and the actual value. */
 const LINES_MAX = 8;
 
 /** @typedef {{ path: readonly string[], message: string }} Failure */

@@ -54,7 +54,7 @@ function prioritize(group, priority) {
   if (existsSync(share)) writeFileSync(share, String(priority));
 }
 
-/** Whether SQLite is being compiled. All tests wait for that, so checks of the sources take what it leaves. */
+/** Whether SQLite is being compiled. All tests wait for that, so checks of the sources run at a lower priority. */
 let compiles = false;
 
 /**
@@ -74,7 +74,7 @@ async function run([program = '', ...args], env, { minutesMax, beside: manner },
     throw error;
   }
   groups.add(group);
-  // What only computes takes what the others leave.
+  // CPU-bound background stages get the lowest priority.
   if (manner === 'computes' && output !== 'inherit') prioritize(group, constants.priority.PRIORITY_LOW);
   else if (compiles && output === 'inherit') prioritize(group, constants.priority.PRIORITY_BELOW_NORMAL);
   let hangs = false;
@@ -169,7 +169,7 @@ async function shown(title, work) {
 }
 
 /**
- * Runs a stage beside those after it, and keeps what it says until its end is waited for.
+ * Runs a stage beside those after it, and buffers its output until it is awaited.
  * @param {Stage} stage
  * @returns {() => Promise<Outcome>} waits for its end
  */

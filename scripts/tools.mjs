@@ -10,11 +10,11 @@ import { say, WORK_DIR } from './install.mjs';
 import { withLock } from './lock.mjs';
 
 /**
- * Installs a tool in an empty place, which the way creates itself.
+ * Installs a tool in an empty folder, which the installer creates itself.
  * @callback Way
  * @param {Tool} tool
  * @param {string} home
- * @returns {Promise<string | null>} folder of the programs; null if the way has failed
+ * @returns {Promise<string | null>} folder of the programs; null if the installer has failed
  */
 
 /**
@@ -41,7 +41,7 @@ export const onPath = () => (process.env['PATH'] ?? '').split(delimiter);
 export const hasCommands = (...commands) => commands.every((command) => onPath().some((folder) => existsSync(join(folder, command))));
 
 /**
- * Folder of an installation. It is named for the version that is wanted, so that another one is installed when that changes.
+ * Folder of an installation. It is named for the version that is required, so that another one is installed when that changes.
  * @param {Tool} tool
  * @param {string} tools
  */
@@ -98,11 +98,11 @@ async function installFromConda({ name, version }, home) {
   return isDone ? join(home, 'bin') : null;
 }
 
-/** Returns the way from conda-forge if this machine has micromamba. */
+/** Returns the conda-forge installer if this machine has micromamba. */
 export const condaForge = () => (hasCommands('micromamba') ? [installFromConda] : []);
 
 /**
- * Returns the way from Debian if this machine has apt-get.
+ * Returns the Debian installer if this machine has apt-get.
  * @param {string} name a package whose programs run from any folder and need no other package
  * @param {string} [folder] where the package has its programs
  * @returns {readonly Way[]}
@@ -111,7 +111,7 @@ export const debian = (name, folder = 'usr/bin') =>
   hasCommands('apt-get', 'dpkg-deb') ? [async (_tool, home) => unpackFromDebian(['download', name], folder, home)] : [];
 
 /**
- * Returns the way from Debian for a program that needs libraries which this machine may lack. They are unpacked beside it, and a script
+ * Returns the Debian installer for a program that needs libraries which this machine may lack. They are unpacked beside it, and a script
  * takes the program's place to name their folder.
  * @param {string} name
  * @param {string} folder

@@ -62,7 +62,7 @@ test('installs a tool that is missing, once, in a folder that is found again', a
   expect(programsOf(GRANARY, tools)).toMatch(new RegExp(`^${tools}/granary-1.2/`));
 });
 
-test('does not take an interrupted installation for a whole one', async () => {
+test('does not mistake an interrupted installation for a complete one', async () => {
   const home = join(tools, 'granary-1.2');
   mkdirSync(join(home, 'bin'), { recursive: true });
   writeFileSync(join(home, 'bin', 'granaryd'), 'the first half');

@@ -41,7 +41,7 @@ async function echo(
   return (await response.json()) as Awaited<ReturnType<typeof echo>>;
 }
 
-describe('the second door', () => {
+describe('the API through Next.js', () => {
   test('keeps the raw path and query, encoded slashes and all', async () => {
     const seen = await echo('/teams%2Fpayments/config/db%2Furl%25?prefix=%2F&x=a+b');
     expect(seen.url).toBe('/api/v1/echo/teams%2Fpayments/config/db%2Furl%25?prefix=%2F&x=a+b');
@@ -79,7 +79,7 @@ describe('the second door', () => {
     expect([gone.status, gone.body]).toEqual([204, null]);
   });
 
-  test('streams events as they come, and ends the request behind it when the reader leaves', async () => {
+  test('streams events as they come, and ends the request behind it when the client disconnects', async () => {
     const closed = new Promise<void>((resolve) => {
       api.get('/api/v1/events', (_request, reply) => {
         reply.hijack();
@@ -109,7 +109,7 @@ describe('the second door', () => {
     await expect(closed).resolves.toBeUndefined();
   });
 
-  test('believes who asks only where something in front always says so', async () => {
+  test("trusts the header with the caller's address only if the port in front always sets it", async () => {
     const ask = async (): Promise<unknown> => {
       const headers = { 'x-confman-remote': '10.1.2.3' };
       return (await serveThroughApi(new Request(`${origin}/api/v1/echo/x?ip`, { headers }))).json();

@@ -6,7 +6,7 @@ import { type InjectResponse, nodeHandle } from './node-handle.ts';
 const connectionHeaders = new Set(['connection', 'keep-alive', 'proxy-connection', 'te', 'trailer', 'upgrade', 'expect']);
 const responseOnlyHeaders = new Set([...connectionHeaders, 'transfer-encoding', 'date']);
 
-/** Statuses whose answers have no body by definition. The constructor of `Response` refuses even an empty stream for them. */
+/** Statuses whose responses have no body by definition. The constructor of `Response` refuses even an empty stream for them. */
 const bodilessStatuses = new Set([101, 204, 205, 304]);
 
 /** Returns path and query exactly as requested, because `%2F` inside a name is not a separator. */
@@ -53,7 +53,7 @@ function uploadOf(request: Request): PassThrough {
   return body.pipe(upload);
 }
 
-/** Converts the body of an answer to a web stream. `leave` is called if the client disconnects. */
+/** Converts the body of a response to a web stream. `leave` is called if the client disconnects. */
 function responseBody(source: Readable, leave: () => void): ReadableStream<Uint8Array> {
   const reader = (Readable.toWeb(source) as ReadableStream<Uint8Array>).getReader();
   let cancelled = false;
@@ -75,9 +75,9 @@ function responseBody(source: Readable, leave: () => void): ReadableStream<Uint8
 }
 
 /**
- * Passes a web request to the Fastify application that also handles the requests of the node's own HTTP server, and returns its answer as a
- * stream. Raw paths, repeated headers, HEAD, 204 and 304, event streams and disconnected clients work in the same way through both doors.
- * There are two differences, which Next causes: it answers 308 to `//` and `\\` in a path, and sends bodies chunked, without a
+ * Passes a web request to the Fastify application that also handles the requests of the node's own HTTP server, and returns its response as
+ * a stream. Raw paths, repeated headers, HEAD, 204 and 304, event streams and disconnected clients work in the same way through both entry
+ * points. There are two differences, which Next causes: it answers 308 to `//` and `\\` in a path, and sends bodies chunked, without a
  * `Content-Length`.
  */
 export async function serveThroughApi(request: Request): Promise<Response> {
@@ -85,7 +85,7 @@ export async function serveThroughApi(request: Request): Promise<Response> {
   let left = false;
   const leave = (): void => {
     left = true;
-    // An injected request has no socket. An error on its payload closes the request and its answer instead.
+    // An injected request has no socket. An error on its payload closes the request and its response instead.
     upload.destroy(new Error('the client left'));
   };
   if (request.signal.aborted) leave();
@@ -102,7 +102,7 @@ export async function serveThroughApi(request: Request): Promise<Response> {
       payloadAsStream: true,
     });
   } catch (cause) {
-    // The client has disconnected, so nobody reads this answer. Proxies log the status 499 in this case.
+    // The client has disconnected, so nobody reads this response. Proxies log the status 499 in this case.
     if (left) return new Response(null, { status: 499 });
     throw cause;
   }

@@ -3,7 +3,7 @@ import type { ClusterStatus } from '@/lib/contract/cluster.ts';
 import { serverReader } from './reader.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 
-/** Time limit for the status. If it takes longer because nodes do not answer, the event stream brings it later. */
+/** Time limit for the status. If it takes longer because nodes do not respond, the event stream brings it later. */
 const STATUS_MS = 150;
 
 /** Returns the cluster's status for the first render; null if it is not available at once. It is requested once per request. */

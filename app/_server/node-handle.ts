@@ -17,7 +17,7 @@ export interface InjectRequest {
 export interface InjectResponse {
   readonly statusCode: number;
   readonly headers: Readonly<Record<string, string | number | readonly string[] | undefined>>;
-  /** Returns the body. This also works for answers that are not streamed. */
+  /** Returns the body. This also works for responses that are not streamed. */
   stream(): Readable;
 }
 

@@ -23,12 +23,12 @@ const READ_MS = 1500;
 
 export interface ServerReader extends Reader {
   readonly choice: ReadingChoice;
-  /** Versions of another history that were dropped during the render. The browser drops them too, and tells the reader. */
+  /** Versions of another history that were dropped during the render. The browser drops them too, and notifies the user. */
   readonly dropped: Extract<Notice, { type: 'version-dropped' }>[];
 }
 
 /**
- * Returns the reader for this request. It has the caller's cookies, and the version token of the caller's browser. There is one reader per
+ * Returns the API client for this request. It has the caller's cookies, and the version token of the caller's browser. There is one per
  * request.
  */
 export const serverReader = cache(async (): Promise<ServerReader> => {

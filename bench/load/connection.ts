@@ -7,7 +7,7 @@ export interface HttpAnswer {
   /** Status line and headers, exactly as received. */
   readonly head: string;
   readonly body: string;
-  /** Time from writing the request until the last byte of the answer. */
+  /** Time from writing the request until the last byte of the response. */
   readonly ms: number;
 }
 

@@ -48,7 +48,7 @@ export interface Load {
 export interface LoadResult {
   readonly requests: number;
   readonly perSecond: number;
-  /** Number of answers with a status of 400 or above, and of network errors. */
+  /** Number of responses with a status of 400 or above, and of network errors. */
   readonly errors: number;
   readonly p50Ms: number;
   readonly p99Ms: number;

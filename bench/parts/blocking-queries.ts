@@ -35,7 +35,7 @@ async function opened({ port }: ConfmanNode): Promise<Socket> {
   return socket;
 }
 
-/** Sends a blocking query on an open connection, and resolves with the index of the answer. */
+/** Sends a blocking query on an open connection, and resolves with the index of the response. */
 async function ask(socket: Socket, key: string, index: number): Promise<number> {
   const wait = index === 0 ? '' : `?index=${index}&wait=300s`;
   return new Promise((resolve, reject) => {

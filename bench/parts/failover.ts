@@ -26,7 +26,7 @@ function summary(values: readonly number[]): Failover['leaderMs'] {
   return { p50: percentile(sorted, 0.5), p99: percentile(sorted, 0.99), max: percentile(sorted, 1) };
 }
 
-/** A client that writes to one node without pauses, and records the times of the answers. */
+/** A client that writes to one node without pauses, and records the times of the responses. */
 class Writer {
   readonly acknowledgedMs: number[] = [];
   readonly #done: Promise<void>;

@@ -1,6 +1,5 @@
 /**
- * Questions to all groups, compared with the read of one entry, while groups are added to the cluster and the same data spreads over
- * them.
+ * Queries to all groups, compared with the read of one entry, while groups are added to the cluster and the same data spreads over them.
  */
 import type { RequestPlan } from '../load/plan.ts';
 import { measurePoint, type Point, type Subject } from '../rounds.ts';
@@ -17,7 +16,7 @@ const PAGE = 50;
 
 export interface Scatter {
   readonly groups: number;
-  /** Rates of the questions. A ratio says how many reads of one entry a question costs. */
+  /** Rates of the queries. A ratio says how many reads of one entry a query costs. */
   readonly point: Point;
 }
 

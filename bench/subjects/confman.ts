@@ -16,7 +16,7 @@ export interface StartOptions {
   readonly root: string;
   /** Whether the nodes also serve the console. */
   readonly web: boolean;
-  /** Door that serves `/api`. */
+  /** Entry point that serves `/api`. */
   readonly door: 'node' | 'next';
   /** URLs of the store that keeps the log; null if the nodes keep it. */
   readonly log?: string | null | undefined;
@@ -64,7 +64,7 @@ export class ConfmanCluster {
     return fetch(`http://127.0.0.1:${node.port}${path}`, { headers: this.headers });
   }
 
-  /** Sends a request to the API. @throws Error with the answer if the request fails */
+  /** Sends a request to the API. @throws Error with the response if the request fails */
   async ask<T>(node: ConfmanNode, path: string, change: Change | null = null): Promise<T> {
     const headers = { ...this.headers, 'Content-Type': 'application/json', 'X-Confman-Max-Wait': '20s' };
     // Routes that take no body refuse even an empty one.
@@ -92,7 +92,7 @@ export class ConfmanCluster {
     return (await this.#get(node, '/metrics')).text();
   }
 
-  /** Waits until the console of a node answers. */
+  /** Waits until the console of a node responds. */
   async untilPages(node: ConfmanNode, path: string): Promise<void> {
     const deadlineMs = performance.now() + 60_000;
     for (;;) {

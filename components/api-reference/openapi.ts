@@ -51,7 +51,7 @@ export interface Operation {
   readonly right: string;
   readonly parameters: readonly Parameter[];
   readonly body: Schema | null;
-  /** Possible answers, without the one for errors, which is the same for all operations. */
+  /** Possible responses, without the one for errors, which is the same for all operations. */
   readonly answers: readonly OperationAnswer[];
 }
 

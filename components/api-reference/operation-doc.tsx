@@ -13,7 +13,7 @@ export interface OperationDocProps {
   readonly schemas: Schemas;
 }
 
-/** Documentation of an operation, with every field of its request and its answers. */
+/** Documentation of an operation, with every field of its request and its responses. */
 export function OperationDoc({ operation, schemas }: OperationDocProps): ReactElement {
   const inPlace = (...places: readonly string[]): readonly Parameter[] => operation.parameters.filter((each) => places.includes(each.in));
   const [parameters, headers] = [inPlace('path', 'query'), inPlace('header')];

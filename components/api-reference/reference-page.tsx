@@ -134,7 +134,7 @@ function OperationList({ operations, current, onChoose }: OperationListProps): R
   const [filter, setFilter] = useState('');
   const shown = findOperations(operations, filter);
   const choose = (event: MouseEvent, id: string): void => {
-    // The browser opens the link in a new tab if the reader asks for one.
+    // The browser opens the link in a new tab if the user asks for one.
     if (event.ctrlKey || event.metaKey || event.shiftKey || event.button !== 0) return;
     event.preventDefault();
     onChoose(id);

@@ -55,7 +55,7 @@ const put = document.operations[0] as Operation;
 const { schemas } = document;
 
 describe('a document', () => {
-  test('becomes operations by what people look for', () => {
+  test('becomes operations, grouped by subject', () => {
     expect(document.operations.map(({ id, method, group, right }) => [id, method, group, right])).toEqual([
       ['putEntry', 'PUT', 'entries', 'write'],
       ['watch', 'GET', 'streams', 'read'],
@@ -68,7 +68,7 @@ describe('a document', () => {
 });
 
 describe('a schema', () => {
-  test('is told field by field, with bounds, and once where it contains itself', () => {
+  test('is described field by field, with bounds, and once where it contains itself', () => {
     expect(schemaRows({ $ref: '#/components/schemas/Put' }, schemas)).toEqual([
       { path: 'value', depth: 0, name: 'value', type: 'string', required: true, meaning: 'at most 9 characters' },
       { path: 'type', depth: 0, name: 'type', type: '"text" | "json"', required: true, meaning: 'What it is' },
@@ -85,7 +85,7 @@ describe('a schema', () => {
     expect(typeText({ type: 'array', items: { $ref: '#/components/schemas/Kind' } }, schemas)).toBe('("text" | "json")[]');
   });
 
-  test('has an example with what must be there', () => {
+  test('has an example with the required fields', () => {
     expect(exampleOf({ $ref: '#/components/schemas/Put' }, schemas)).toEqual({ value: '', type: 'text' });
     expect(exampleOf({ type: 'string', examples: ['teams/payments'] }, schemas)).toBe('teams/payments');
     expect(JSON.stringify(exampleOf({ $ref: '#/components/schemas/Tree' }, schemas)).length).toBeLessThan(500);
@@ -113,7 +113,7 @@ describe('a request', () => {
     expect(prepare(put, { ...draft, body: '{' })).toEqual({ kind: 'bad-body' });
   });
 
-  test('is told to a shell with a variable in place of a key, and quoted', () => {
+  test('is formatted for a shell with a variable in place of a key, and quoted', () => {
     expect(curlOf(requestOf(put, draft), 'http://n1:6100', true)).toBe(
       [
         String.raw`curl -i -X PUT 'http://n1:6100/api/v1/namespaces/teams%2Fpay/config/it'\''s%20100%25?dryRun=true' \ `.trimEnd(),
@@ -128,7 +128,7 @@ describe('a request', () => {
     expect(curlOf(open, 'http://n1', false)).toBe("curl -i -g -X DELETE 'http://n1/api/v1/namespaces/{namespace}'");
   });
 
-  test('has an answer that is laid out where it is JSON', () => {
+  test('has a response that is pretty-printed if it is JSON', () => {
     expect(readable('{"a":1}', 'application/problem+json; charset=utf-8')).toBe('{\n  "a": 1\n}');
     expect(readable('{"a":', 'application/json')).toBe('{"a":');
     expect(readable('data: {}', 'text/event-stream')).toBe('data: {}');

@@ -1,6 +1,6 @@
 import type { Operation } from './openapi.ts';
 
-/** Values that the reader has entered. Their keys have the form `in:name`, because a path and a query may use the same name. */
+/** Values that the user has entered. Their keys have the form `in:name`, because a path and a query may use the same name. */
 export interface RequestDraft {
   readonly values: Readonly<Record<string, string>>;
   /** Body as JSON; empty for operations without a body. */

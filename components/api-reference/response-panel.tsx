@@ -4,10 +4,10 @@ import { Notice } from '../ui/notice.tsx';
 import { Panel } from '../ui/page.tsx';
 import { readable } from './request.ts';
 
-/** Number of bytes after which a shown answer is cut off, because nobody reads more. */
+/** Number of bytes after which a shown response is truncated, because nobody reads more. */
 export const SHOWN_BYTES_MAX = 200_000;
 
-/** State of a request that the reader tries out. */
+/** State of a request that the user tries out. */
 export type Attempt =
   | { readonly kind: 'none' }
   | { readonly kind: 'sent' }
@@ -23,7 +23,7 @@ export type Attempt =
       readonly end: 'open' | 'whole' | 'stopped' | 'cut';
     };
 
-/** Shows the real answer of the node: status, headers and body. */
+/** Shows the real response of the node: status, headers and body. */
 export function ResponsePanel({ attempt }: { readonly attempt: Attempt }): ReactElement | null {
   if (attempt.kind === 'none') return null;
   return (

@@ -13,8 +13,8 @@ export interface TryRequestState {
 }
 
 /**
- * Sends a request unchanged, with the cookie of the session, and shows its answer while it arrives. This includes streams, up to a limit.
- * The request is not repeated and demands no version, so that the page shows exactly what the node has answered. The token of the answer
+ * Sends a request unchanged, with the cookie of the session, and shows its response while it arrives. This includes streams, up to a limit.
+ * The request is not repeated and demands no version, so that the page shows exactly what the node has returned. The token of the response
  * counts as seen.
  */
 export function useTryRequest(): TryRequestState {

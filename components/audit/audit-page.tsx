@@ -138,7 +138,7 @@ function addressOf(filter: AuditFilter, live: boolean): string {
   return query === '' ? paths.audit : `${paths.audit}?${query}`;
 }
 
-/** Focuses the search when `/` is pressed, unless the reader is typing. */
+/** Focuses the search when `/` is pressed, unless the user is typing. */
 function useSearchShortcut() {
   const field = useRef<HTMLInputElement>(null);
   usePageKeys((event) => {
@@ -174,7 +174,7 @@ function LiveSwitch({ on, onChange }: { readonly on: boolean; readonly onChange:
   );
 }
 
-/** Number of new events. They are only counted until the reader asks for them, so that the list does not move while somebody reads it. */
+/** Number of new events. They are only counted until the user asks for them, so that the list does not move while somebody reads it. */
 function Fresh({ count, capped, onShow }: { readonly count: number; readonly capped: boolean; readonly onShow: () => void }): ReactElement {
   return (
     <output className={cx('block shrink-0 bg-surface', count > 0 && 'border-b')}>

@@ -67,12 +67,12 @@ test('says what an event is about', () => {
   expect(targetText(event(1, { namespace: null, key: null, action: 'cluster.formed' }))).toBe('the cluster');
 });
 
-test('names actions, unknown ones too, and colours only what gives or takes', () => {
+test('names actions, unknown ones too, and colours only additions and removals', () => {
   expect([actionText('config.restored'), actionText('shard.moved')]).toEqual(['Key restored', 'shard.moved']);
   expect(['config.deleted', 'key.created', 'config.updated'].map(actionTone)).toEqual(['warn', 'ok', 'neutral']);
 });
 
-test('names what may be meant by a part of a name', () => {
+test('suggests names that contain a text', () => {
   const events = [event(1, { key: 'limits/rate', actor: 'maria.k' }), event(2, { key: 'limits/rate' }), event(3, { key: 'limits/burst' })];
   expect(namesLike(events, 'key', 'Limits')).toEqual(['limits/rate', 'limits/burst']);
   expect(namesLike(events, 'actor', 'maria')).toEqual(['maria.k']);

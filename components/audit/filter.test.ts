@@ -18,7 +18,7 @@ const event: AuditEvent = {
   time: '2026-03-01T12:00:00.000Z',
 };
 
-test('reads a filter from an address, and leaves out what cannot be meant', () => {
+test('reads a filter from an address, and leaves out invalid parameters', () => {
   const read = (query: string) => {
     const parameters = new URLSearchParams(query);
     return auditFilterFrom((name) => parameters.get(name));

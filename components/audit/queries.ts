@@ -25,7 +25,7 @@ export function auditQuery(reader: Reader, filter: AuditFilter) {
   });
 }
 
-/** Query for one kept revision. It is read only once, because only a purge changes it. */
+/** Query for one retained revision. It is read only once, because only a purge changes it. */
 export function revisionQuery(reader: Reader, namespace: string, key: string, revision: number) {
   return queryOptions({
     queryKey: keys.revision(namespace, key, revision),

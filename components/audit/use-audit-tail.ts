@@ -19,7 +19,7 @@ interface Tail {
 export interface AuditTail {
   /** New events that match the filter but are not shown yet, the oldest first. */
   readonly waiting: readonly AuditEvent[];
-  /** New events that the reader has asked to see. */
+  /** New events that the user has asked to see. */
   readonly shown: readonly AuditEvent[];
   /** Whether more events have arrived than are kept. */
   readonly capped: boolean;
@@ -30,7 +30,7 @@ function empty(filter: AuditFilter): Tail {
   return { filter, waiting: [], shown: [], capped: false };
 }
 
-/** Collects new events that match the filter until the reader asks for them. A different filter starts with an empty list. */
+/** Collects new events that match the filter until the user asks for them. A different filter starts with an empty list. */
 export function useAuditTail(filter: AuditFilter, following: boolean): AuditTail {
   const [tail, setTail] = useState(() => empty(filter));
   if (tail.filter !== filter) setTail(empty(filter));

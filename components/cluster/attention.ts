@@ -11,7 +11,7 @@ export interface Health {
   readonly nowMs: number;
 }
 
-/** Whether the cluster has a problem that even readers who only want to change a value should know about. */
+/** Whether the cluster has a problem that even users who only want to change a value should know about. */
 export function needsAttention({ status, samples, nowMs }: Health): boolean {
   if (status === null) return false;
   if (status.cluster.verdict !== 'healthy') return true;

@@ -11,8 +11,8 @@ export interface Joining {
   readonly peer: string | null;
   readonly url: string;
   /**
-   * `awaited`: its process has not been heard of yet. `silent`: it was there, but does not answer now. `copying`: it receives state and
-   * log. `votes`: it counts for majorities, or serves as a read replica, so joining has ended.
+   * `awaited`: its process has not connected yet. `silent`: it was there, but does not respond now. `copying`: it receives state and log.
+   * `votes`: it counts for majorities, or serves as a read replica, so joining has ended.
    */
   readonly step: 'awaited' | 'silent' | 'copying' | 'votes';
   /** Number of entries that it still has to apply; null if it is not known. */
@@ -47,7 +47,7 @@ export function joiningOf({ nodes, groups }: ClusterStatus, id: string, incarnat
   const votes =
     replicas.length > 0 && replicas.every(({ voter }) => voter) && groupsOfAll({ groups }, id).every((group) => votesIn(group, id));
   const fresh = isFresh(node, Math.max(node.ageMs, ...replicas.map(({ ageMs }) => ageMs)));
-  // A node that has not started yet is joining and does not answer. Everything known under its name then belongs to the previous member.
+  // A node that has not started yet is joining and does not respond. Everything known under its name then belongs to the previous member.
   const heard = node.state !== 'joining' || (node.version !== null && fresh);
   const lags = replicas.map(({ lagEntries }) => lagEntries);
   return {

@@ -13,7 +13,7 @@ const RETRY_MS = 3000;
 export interface NodeJournal {
   readonly node: string;
   readonly journal: ReplicaJournal;
-  /** Time of the answer, in milliseconds since 1970 by the clock of the asking machine. */
+  /** Time of the response, in milliseconds since 1970 by the clock of the requesting machine. */
   readonly heardAtMs: number;
 }
 

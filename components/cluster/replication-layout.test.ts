@@ -60,14 +60,14 @@ describe('the picture', () => {
     expect(layoutReplication(statusOf({ commit: 5, replicas }), 'default', WIDE, null).arrows).toEqual([]);
   });
 
-  test('points at what the reader has seen, where it is in the picture', () => {
+  test('points at what the user has seen, where it is in the picture', () => {
     const status = statusOf({ commit: 42, replicas: [{ node: 'n1', last: 42, applied: 42 }] });
     expect(layoutReplication(status, 'default', WIDE, 42).seenX).toBe(WIDE.cellsX + (WIDE.cells - 1) * WIDE.pitch + WIDE.cell / 2);
     expect(layoutReplication(status, 'default', WIDE, 3).seenX).toBeNull();
     expect(layoutReplication(status, 'default', WIDE, 99).seenX).toBeNull();
   });
 
-  test('stands when nothing is known of a node, and for a young log', () => {
+  test('works when nothing is known of a node, and for a short log', () => {
     const status = statusOf({ commit: 2, replicas: [{ node: 'n1', last: 2, applied: 2 }], nodes: ['n1', 'n2'] });
     const { lanes } = layoutReplication(status, 'default', WIDE, null);
     expect(lanes.map(({ cells }) => cells.length)).toEqual([2, 0]);

@@ -97,7 +97,7 @@ export interface Picture {
   readonly axis: readonly { readonly index: number; readonly x: number }[];
   /** Right edge of the last committed cell; null if no visible entry is committed. */
   readonly commitX: number | null;
-  /** Middle of the cell with the newest entry that the reader has seen; null if it is not visible. */
+  /** Middle of the cell with the newest entry that the user has seen; null if it is not visible. */
   readonly seenX: number | null;
 }
 

@@ -21,7 +21,7 @@ const heard = (node: string, heardAtMs: number, events: JournalEvent[]): NodeJou
   journal: { node, group: 'default', events, entry: null },
 });
 
-test('tells an election once, at the time when the first node knew, newest first', () => {
+test('lists an election once, at the time when the first node knew, newest first', () => {
   const items = timelineOf(
     [
       heard('n2', 10_000, [

@@ -24,7 +24,7 @@ export function timelineOf(journals: readonly NodeJournal[], audit: readonly Aud
   };
   /**
    * Adds an event with the time of the node that it is about. Its events are then in the right order, however long other nodes took to
-   * answer.
+   * respond.
    */
   const addOwn = (item: TimelineItem): void => {
     items.set(item.id, item);

@@ -14,7 +14,7 @@ export type Backup =
       readonly keysAtRisk: readonly string[];
     }
   | { readonly kind: 'failed'; readonly message: string }
-  /** No majority of the nodes answers. One node can still back up what it has. */
+  /** No majority of the nodes responds. One node can still back up what it has. */
   | { readonly kind: 'no-quorum' };
 
 export interface BackingUp {

@@ -56,7 +56,7 @@ export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactE
     [rows, view.all, wanted],
   );
   const times = sides.kind === 'times';
-  // An earlier state of a namespace is restored completely, unless the reader selects some keys.
+  // An earlier state of a namespace is restored completely, unless the user selects some keys.
   const whole = times && chosen.size === 0;
   const picked = useMemo(() => (rows ?? []).filter((row) => (whole || chosen.has(row.key)) && isPromotable(row)), [rows, chosen, whole]);
   const choose = (keys: readonly string[], on: boolean): void =>

@@ -33,7 +33,7 @@ export interface Sides {
   readonly names: { readonly from: string; readonly to: string };
   /** Time of the first side in words; null if it is the current state. */
   readonly moment: string | null;
-  /** Message of a change if the reader enters no reason. */
+  /** Message of a change if the user enters no reason. */
   readonly message: string;
 }
 

@@ -11,6 +11,6 @@ test.each([
   ['limits', []],
   ['wbe', ['web']],
   ['web', []],
-])('by %s may be meant %j', (name, near) => {
+])('for %s suggests %j', (name, near) => {
   expect(nearNames(name, names)).toEqual(near);
 });

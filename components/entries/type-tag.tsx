@@ -5,7 +5,7 @@ import { TYPE_LABELS } from './labels.ts';
 
 const icons = { text: Type, json: Braces, yaml: ListTree, number: Hash, boolean: ToggleLeft } as const;
 
-/** Tag with the sign and the name of an entry's type. */
+/** Tag with the icon and the name of an entry's type. */
 export function TypeTag({ type }: { readonly type: EntryType }): ReactElement {
   const Icon = icons[type];
   return (

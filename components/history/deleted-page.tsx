@@ -92,7 +92,7 @@ function countText(shown: number, all: number, more: boolean): string {
 interface DeletedTableProps {
   readonly namespace: string;
   readonly deletions: readonly Revision[];
-  /** Restores a key; null if the reader may not do this. */
+  /** Restores a key; null if the user may not do this. */
   readonly onRestore: ((deletion: Revision) => void) | null;
 }
 

@@ -64,7 +64,7 @@ describe('what an address compares', () => {
     expect(pairFrom({ from, to }, 9, null)).toEqual(pair);
   });
 
-  test('never reaches below what is kept unless told to', () => {
+  test('never goes below the oldest retained revision unless that is requested', () => {
     expect(pairFrom({ from: null, to: '17' }, 40, 17)).toEqual({ from: 0, to: 17 });
     expect(pairFrom({ from: '3', to: '17' }, 40, 17)).toEqual({ from: 3, to: 17 });
   });

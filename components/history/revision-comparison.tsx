@@ -31,9 +31,9 @@ export interface ComparisonProps {
   readonly after: Side;
   /** Revisions that can be selected, the newest first. */
   readonly choices: readonly number[];
-  /** Called when the reader selects the revision of one side. The other side does not change. */
+  /** Called when the user selects the revision of one side. The other side does not change. */
   readonly onPair: (change: Partial<Pair>) => void;
-  /** Restores the revision on the right; null if it cannot be restored, or the reader may not do this. */
+  /** Restores the revision on the right; null if it cannot be restored, or the user may not do this. */
   readonly onRestore: (() => void) | null;
   /** Likewise for a purge. */
   readonly onPurge: (() => void) | null;

@@ -37,7 +37,8 @@ export function AccessRulesPage(): ReactElement {
       setRemoving(null);
     },
     (now) => {
-      // The open dialog keeps what was typed. Another attempt replaces the version that the reader has been told of, or creates the rule anew.
+      // The open dialog keeps what was typed. Another attempt replaces the version that the user was warned about, or creates the rule
+      // anew.
       setChanging((open) => (open === null || open === 'new' ? open : (now ?? { ...open, revision: GONE })));
       setRemoving((open) => (open === null ? null : now));
     },

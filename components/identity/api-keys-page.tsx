@@ -118,7 +118,7 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
   );
 }
 
-/** Text for readers who may not manage keys: the reason, and what their own key allows. */
+/** Text for users who may not manage keys: the reason, and what their own key allows. */
 export function NoAccess(): ReactElement {
   const { session } = useConsole();
   const { grants, key } = session;

@@ -29,7 +29,7 @@ test.each([
   expect(keyState(key('k', more), NOW)).toBe(state);
 });
 
-test('knows the last key of an administrator of everything', () => {
+test('recognizes the last cluster-wide admin key', () => {
   const only = key('only');
   const others = [
     key('viewer', { role: 'viewer' }),
@@ -42,7 +42,7 @@ test('knows the last key of an administrator of everything', () => {
   expect(others.some((other) => isLastAdmin(other, [only, ...others], NOW))).toBe(false);
 });
 
-test('reckons when a key expires', () => {
+test('computes when a key expires', () => {
   expect(expiryOf('never', '', NOW)).toBeNull();
   expect(expiryOf('week', '', NOW)).toBe('2026-03-08T12:00:00.000Z');
   expect(expiryOf('date', '2026-03-01', NOW)).toBe('2026-03-01T23:59:59.999Z');

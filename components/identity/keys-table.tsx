@@ -14,7 +14,7 @@ const KEY_STATE_LABELS = { active: 'active', expired: 'expired', revoked: 'revok
 
 export interface KeysTableProps {
   readonly keys: readonly ApiKey[];
-  /** Id of the key with which the reader is signed in. */
+  /** Id of the key with which the user is signed in. */
   readonly own: string;
   readonly nowMs: number;
   readonly onRevoke: (key: ApiKey) => void;

@@ -42,7 +42,7 @@ export function OwnKeysPage(): ReactElement {
     enabled: isPerson,
   });
   const idempotent = useIdempotent();
-  // The answer contains the secret, which must not stay in a cache.
+  // The response contains the secret, which must not stay in a cache.
   const create = useMutation({
     mutationFn: async (body: CreateOwnKeyRequest) =>
       idempotent(body, async (options) => fullClient(reader.client).ownKeys.create(body, options)),

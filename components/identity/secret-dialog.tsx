@@ -11,7 +11,7 @@ import { Notice } from '../ui/notice.tsx';
 
 export interface SecretDialogProps {
   readonly name: string;
-  /** Secret of the key; null if the answer to the request that created the key was lost. */
+  /** Secret of the key; null if the response to the request that created the key was lost. */
   readonly secret: string | null;
   /** Whether the secret is an invitation link. */
   readonly isInvitation?: boolean | undefined;
@@ -20,7 +20,7 @@ export interface SecretDialogProps {
   readonly onDone: () => void;
 }
 
-/** Shows the secret of a new key once. The dialog closes only when the reader confirms that the secret is stored. */
+/** Shows the secret of a new key once. The dialog closes only when the user confirms that the secret is stored. */
 export function SecretDialog({ name, secret, isInvitation = false, title, onDone }: SecretDialogProps): ReactElement {
   const field = useRef<HTMLInputElement>(null);
   const done = useRef<HTMLButtonElement>(null);

@@ -15,7 +15,7 @@ export interface TestAccessDialogProps {
   readonly onClose: () => void;
 }
 
-/** Tests which access rules match. The reader enters the text that was shown to a person who could not sign in. */
+/** Tests which access rules match. The administrator enters the text that was shown to a person who could not sign in. */
 export function TestAccessDialog({ pending, error, result, onSubmit, onClose }: TestAccessDialogProps): ReactElement {
   const [fault, setFault] = useState<string | null>(null);
   const submit = (form: FormData): void => {

@@ -27,7 +27,7 @@ export interface ChangingRule {
   readonly pending: boolean;
   /** Why the last change was refused; null if it was not. */
   readonly error: FormError | null;
-  /** Whether the change would lock out the reader, and so has to be confirmed. */
+  /** Whether the change would lock out the user, and so has to be confirmed. */
   readonly toConfirm: boolean;
   readonly submit: (change: RuleChange) => void;
   readonly reset: () => void;
@@ -53,7 +53,7 @@ export function useChangeRule(onDone: () => void, onOvertaken: (now: AccessRuleD
       return fullClient(reader.client)
         .accessRules.delete(name, options)
         .catch((failure: unknown) => {
-          // Somebody else has deleted it first, which is what the reader wants.
+          // Somebody else has deleted it first, which is what the user wants.
           if (!isConfmanError(failure, 'document-not-found')) throw failure;
         });
     },

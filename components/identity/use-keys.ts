@@ -41,7 +41,7 @@ export function useCreateKey(onCreated: () => void): CreatingKey {
       onCreated();
       void showAcknowledged(queries, keys.apiKeys());
     },
-    // The answer contains the secret, which must not stay in a cache.
+    // The response contains the secret, which must not stay in a cache.
     gcTime: 0,
   });
   return {

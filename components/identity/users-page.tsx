@@ -104,7 +104,7 @@ function useUserChanges() {
   return { open, setOpen, invitation, setInvitation, removed, setRemoved, end, change, invite, update, revoke, confirmed, show };
 }
 
-/** Opens the dialog once if the address asks for it. `canInvite` is undefined while the page loads. */
+/** Opens the dialog once if the URL requests it. `canInvite` is undefined while the page loads. */
 function useInviteLink(canInvite: boolean | undefined, open: () => void): void {
   const { query, write } = useAddress();
   const isAsked = query.get('invite') !== null && canInvite !== undefined;

@@ -138,7 +138,7 @@ export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps
 }
 
 function DocumentFields({ source, onSource }: Pick<ImportSourceFieldsProps, 'source' | 'onSource'>): ReactElement {
-  // The format follows from the name of a file until the reader selects another one.
+  // The format follows from the name of a file until the user selects another one.
   const [isChosen, setChosen] = useState(false);
   const formatOf = (document: string): ImportFormat =>
     isChosen || source.files.length > 0 ? source.format : (formatOfText(document) ?? emptySource.format);

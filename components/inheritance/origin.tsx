@@ -11,7 +11,7 @@ import { Link } from '../ui/link.tsx';
 
 const LABEL = 'max-w-1/2 shrink-0 truncate font-sans text-2xs leading-6 text-ink-faint @max-[7rem]:hidden';
 
-/** Returns whether the user may open a namespace. The reader of a consumer may not know its sources. */
+/** Returns whether the user may open a namespace. A user who can read a consumer may not know its sources. */
 export function useMayRead(): (namespace: string) => boolean {
   const { grants } = useConsole().session;
   return (namespace) => grants.some(({ scope }) => covers(scope, namespace));
@@ -30,7 +30,7 @@ function shortName(source: string, consumer: string): string {
 
 export interface OriginProps {
   readonly consumer: string;
-  /** Of the source. */
+  /** The entry in the source namespace. */
   readonly entry: { readonly namespace: string; readonly key: string };
   readonly isOverridden?: boolean | undefined;
   /** null inside another link. */

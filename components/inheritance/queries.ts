@@ -5,7 +5,7 @@ import { keys } from '../shell/queries/keys.ts';
 import type { Reader } from '../shell/queries/reader.ts';
 import { failuresOf } from '../shell/queries/retry.ts';
 
-/** A reader of a consumer may get no events of its sources. */
+/** Inherited values are polled, because a user who can read a consumer may get no events from its sources. */
 export const POLL_MS = 5000;
 
 /** `offered`: what the sources have. `layers`: own and overridden entries too. `review`: the same, which never waits for a lagging node. */

@@ -11,7 +11,7 @@ import { useMayRead } from './origin.tsx';
 import { type InheritedRead, POLL_MS, inheritedQuery } from './queries.ts';
 import { type ResolvedEdits, resolveEdits } from './resolve-edits.ts';
 
-/** Most consumers that are read although they are not edited. */
+/** Maximum number of unedited consumers that are loaded to preview the effects on them. */
 const EFFECTS_MAX = 20;
 const NAMED_MAX = 5;
 const NO_EDITS: readonly Edit[] = [];

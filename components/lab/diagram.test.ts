@@ -51,7 +51,7 @@ const said = (diagram: ReturnType<typeof diagramOf>): readonly string[] =>
   diagram.items.map(({ from, to, label }) => (from === to ? `${from}: ${label}` : `${from}>${to}: ${label}`));
 
 describe('the diagram', () => {
-  test('tells a run in the order in which it happened', () => {
+  test('lists the events of a run in chronological order', () => {
     const diagram = diagramOf(run());
     expect(diagram.columns).toEqual([YOU, 'n2', 'n1', 'n3']);
     expect(said(diagram)).toEqual([
@@ -79,7 +79,7 @@ describe('the diagram', () => {
     expect(diagramOf(run()).wait).toEqual({ node: 'n3', fromMs: 13, toMs: 20, label: 'waited 7.0 ms' });
   });
 
-  test('marks an old value, and that the reader has not applied the new one', () => {
+  test('marks an old value, and that the reading node has not applied the new one', () => {
     const diagram = diagramOf(
       run(
         {
@@ -97,14 +97,14 @@ describe('the diagram', () => {
     expect(diagram.wait).toBeNull();
   });
 
-  test('shows the question of a linearizable read without a time that nobody measured', () => {
+  test('shows the read-index request of a linearizable read without a time, since none was measured', () => {
     const diagram = diagramOf(run({ plan: { writer: 'n1', reader: 'n3', mode: 'linearizable', onTimeout: 'fail', waitMs: 5000 } }));
     const asked = diagram.items.findIndex(({ label }) => label === 'what is committed?');
     expect(diagram.items[asked]).toMatchObject({ from: 'n3', to: 'n1', atMs: null });
     expect(diagram.items[asked - 1]).toMatchObject({ from: YOU, to: 'n3', label: 'read the newest' });
   });
 
-  test('shows a wait in vain, and what is known when a node tells nothing', () => {
+  test('shows a wait that timed out, and what is known when a node reports nothing', () => {
     const diagram = diagramOf(
       run({
         read: { sentMs: 12, answeredMs: 5012, outcome: { kind: 'refused', code: 'version-not-reached', message: '' } },
@@ -144,6 +144,6 @@ test('rows go down in order, columns lie side by side, and the wait lies between
   expect(layout.wait!.y2).toBeLessThan(yOf('new value, 5:42'));
 });
 
-test('an index is what stands last in a version', () => {
+test('the index is the last part of a version', () => {
   expect([indexOf('5:42'), indexOf('payments=3:17')]).toEqual([42, 17]);
 });

@@ -73,7 +73,7 @@ export function diagramOf(run: Run, columnsMax = 7): Diagram {
   later({ from: plan.reader, to: YOU, atMs: read.answeredMs, plusMinusMs: 0, ...answerOf(run) });
   for (const item of sorted.toSorted((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0))) items.push(item);
 
-  // The time when this question was sent is not measured. It follows immediately after the request that causes it.
+  // The time when this read-index request was sent is not measured. It follows immediately after the request that causes it.
   if (plan.mode === 'linearizable' && plan.reader !== lead) {
     const place = items.findIndex(
       (item) => item.from === YOU && item.to === plan.reader && item.atMs === read.sentMs && item.label === readLabel(run),
@@ -134,7 +134,7 @@ function waitOf({ plan, read }: Run, appliedMs: number | null): Wait | null {
   return { node: plan.reader, fromMs: Math.max(sentMs, end - waited), toMs: end, label: `waited ${formatDuration(waited)}` };
 }
 
-// ----------------------------------------------------------------------------------------------------------- places
+// ----------------------------------------------------------------------------------------------------------- layout
 
 export interface Row {
   readonly item: Item;

@@ -162,7 +162,7 @@ function Outcome({
 }: {
   readonly experiment: ExperimentControls;
   readonly group: GroupStatus | undefined;
-  /** Faults that can be caused on the nodes; null if the reader may not change them. */
+  /** Faults that can be caused on the nodes; null if the user may not change them. */
   readonly faults: Faults | null;
 }): ReactElement {
   switch (state.kind) {

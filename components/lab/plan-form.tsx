@@ -28,7 +28,7 @@ export interface PlanFormProps {
   readonly plan: Plan;
   readonly nodes: readonly PlanNode[];
   readonly running: boolean;
-  /** Whether the reader may not run the experiment. The page explains why. */
+  /** Whether the user may not run the experiment. The page explains why. */
   readonly disabled: boolean;
   /**
    * Node that serves this page. A request can be forwarded only once, so a node that is reached through this one does not forward reads
@@ -148,7 +148,7 @@ function ModeChoice({
   );
 }
 
-/** Explains why the reader may not run the experiment; null if they may. */
+/** Explains why the user may not run the experiment; null if they may. */
 export function whyNot(role: string, scope: readonly string[] | null, namespace: string): string | null {
   if (role === 'viewer') return 'Experiments write an entry, which viewers may not do. Sign in with an editor or admin key to run one.';
   const covered = scope === null || covers(scope, namespace);

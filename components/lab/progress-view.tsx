@@ -16,7 +16,7 @@ export interface ProgressViewProps {
   readonly action?: ReactNode;
 }
 
-/** Time from which a missing answer counts as a wait. */
+/** Delay after which a pending read is shown as waiting. */
 const WAIT_MS = 400;
 const TICK_MS = 100;
 

@@ -12,7 +12,7 @@ const steps = (received: number, durable: number | null, committed: number | nul
 });
 
 describe('steps on the clock of the browser', () => {
-  test('lie in the middle of what one answer leaves open', () => {
+  test('are in the middle of the interval that one response allows', () => {
     expect(placeSteps([{ askedMs: 100, answeredMs: 110, entry: steps(50, 48, 45, 40) }], {})).toEqual({
       received: 55,
       durable: 57,
@@ -22,7 +22,7 @@ describe('steps on the clock of the browser', () => {
     });
   });
 
-  test('become more certain with every answer', () => {
+  test('become more certain with every response', () => {
     const placed = placeSteps(
       [
         { askedMs: 100, answeredMs: 110, entry: steps(50, null, null, null) },
@@ -43,14 +43,14 @@ describe('steps on the clock of the browser', () => {
     });
   });
 
-  test('stay as the answers say when a bound contradicts them', () => {
+  test('ignore a bound that contradicts the responses', () => {
     expect(placeSteps([{ askedMs: 100, answeredMs: 102, entry: steps(50, 50, 50, 50) }], { received: { notBefore: 60 } })).toMatchObject({
       received: 51,
       plusMinusMs: 1,
     });
   });
 
-  test('are not told where a step was not taken, or the entry was overwritten meanwhile', () => {
+  test('are null where a step was not taken, or the entry was overwritten meanwhile', () => {
     expect(placeSteps([{ askedMs: 1, answeredMs: 3, entry: steps(1, 1, null, null) }], {})).toMatchObject({
       committed: null,
       applied: null,

@@ -1,7 +1,7 @@
 /**
  * Converts the times that nodes report about an entry to the browser's clock. A node reports durations, such as "applied 3.2 ms before this
- * answer". The browser knows an earliest and a latest time for each answer, and so an interval for each of the node's times. The order of
- * causes and effects makes the interval narrower: a request comes before its effect, and an effect before its answer. Nothing else is
+ * response". The browser knows an earliest and a latest time for each response, and so an interval for each of the node's times. The order
+ * of causes and effects makes the interval narrower: a request comes before its effect, and an effect before its response. Nothing else is
  * assumed.
  *
  * All times are milliseconds since the start of a run.
@@ -12,7 +12,7 @@ import { formatNumber } from '../ui/format.ts';
 export const STEPS = ['received', 'durable', 'committed', 'applied'] as const;
 export type Step = (typeof STEPS)[number];
 
-/** Answer of a node about the entry. */
+/** One report of a node about the entry, with the times of its request and response. */
 export interface Observation {
   readonly askedMs: number;
   readonly answeredMs: number;

@@ -10,7 +10,7 @@ import { Session } from '../../lib/client/session.ts';
 
 /** Time limit for a request. It is longer than a node may hold one. */
 const CALL_MS = 10_000;
-/** Number of times that each node is asked. Every answer makes the times of its steps more exact. */
+/** Number of times that each node is polled. Every response makes the times of its steps more exact. */
 const LOOKS = 3;
 const LOOK_MS = 1_500;
 
@@ -152,7 +152,7 @@ async function readBack(client: ConfmanClient, plan: Plan, value: string, token:
   return { sentMs, answeredMs: nowMs(), outcome: found };
 }
 
-/** Asks every node several times when it has done what with the entry. A node that does not answer has no observations. */
+/** Polls every node several times for the entry's step times. A node that does not respond has no observations. */
 async function look(
   client: ConfmanClient,
   nodes: readonly string[],

@@ -8,10 +8,12 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
 import type { Reader } from '../shell/queries/reader.ts';
 
-/** Time limit for one node, so that a dead one does not delay the others' answers. */
+/** Time limit for one node, so that a dead one does not delay the others' responses. */
 const NODE_MS = 1500;
 
-/** Query for the faults that are injected into each node; null for a node that could not be asked. Only for administrators in lab mode. */
+/**
+ * Query for the faults that are injected into each node; null for a node that could not be reached. Only for administrators in lab mode.
+ */
 function labQuery(reader: Reader, nodes: readonly string[]) {
   return queryOptions({
     queryKey: [...keys.lab(), ...nodes],
@@ -34,7 +36,7 @@ const SET_MS = 3_000;
 export interface FaultNode {
   readonly id: string;
   readonly leads: boolean;
-  /** State of the node's faults; null if the node cannot be asked now, so that its faults are unknown. */
+  /** State of the node's faults; null if the node cannot be reached now, so that its faults are unknown. */
   readonly lab: LabState | null;
   /** Whether the other nodes refuse its connections. */
   readonly cut: boolean;
@@ -42,7 +44,7 @@ export interface FaultNode {
 
 export interface Faults {
   readonly nodes: readonly FaultNode[];
-  /** Whether the nodes have been asked for their faults. */
+  /** Whether the nodes' faults have been fetched. */
   readonly asked: boolean;
   readonly busy: boolean;
   readonly error: string | null;

@@ -66,7 +66,7 @@ export function useLayers(namespaces: readonly string[]): readonly string[] {
   return namespaces.flatMap((namespace) => [namespace, ...(policies.get(namespace)?.inherits ?? [])]);
 }
 
-/** Asks about some keys of a namespace. Without them, it asks about the namespace as a whole. */
+/** A test of some keys of a namespace or, without `changes`, of the whole namespace. */
 type KeysTest = (namespace: string, changes?: readonly { readonly key: string }[]) => boolean;
 
 const keysOf = (changes: Parameters<KeysTest>[1] = []): readonly string[] => changes.map(({ key }) => key);

@@ -20,7 +20,7 @@ interface Shown {
 const nothing: ReadonlySet<string> = new Set();
 const Context = createContext<Shown>({ names: nothing, show: () => undefined });
 
-/** Remembers which secrets the reader has asked to see, until another page is opened. */
+/** Remembers which secrets the user has revealed, until another page is opened. */
 export function SecretsProvider({ page, children }: { readonly page: string; readonly children: ReactNode }): ReactElement {
   const [shown, setShown] = useState({ page, names: nothing });
   const names = shown.page === page ? shown.names : nothing;
@@ -66,7 +66,7 @@ export function useMasks(namespace: string): Masks {
 }
 
 export interface Masking {
-  /** Whether the value is a secret that the reader has not asked to see. */
+  /** Whether the value is a secret that the user has not revealed. */
   readonly masked: boolean;
   readonly reveal: () => void;
 }

@@ -41,7 +41,7 @@ export function Secret({
             {MASK}
           </span>
           <Button
-            // oxlint-disable-next-line jsx-a11y/no-autofocus -- the reader has asked for this entry, and can continue by keyboard
+            // oxlint-disable-next-line jsx-a11y/no-autofocus -- the user has opened this entry, and can continue by keyboard
             autoFocus={takesFocus}
             onClick={() => {
               setAsked(true);

@@ -45,7 +45,7 @@ function faultsOf({ stages, bake, timeout, maxUnavailable = '1' }: PlanInput): P
   return faults;
 }
 
-/** Returns null for input with a fault. */
+/** Returns null for invalid input. */
 export function planOf(input: PlanInput): (RolloutPlan & { readonly stages: number[]; readonly bake: string }) | null {
   if (Object.keys(faultsOf(input)).length > 0) return null;
   const maxUnavailable = input.maxUnavailable === undefined ? undefined : parseLimit(input.maxUnavailable.trim());
@@ -101,7 +101,7 @@ export function PlanChoice({ preview, input, readOnly = false, onChange }: PlanC
   );
 }
 
-/** Which instances a rollout would use, and which readers it would not protect. */
+/** Which instances a rollout would use, and which clients it would not protect. */
 function RolloutCoverage({ preview }: { readonly preview: RolloutPreview }): ReactElement {
   return (
     <div className="flex flex-col gap-0.5 text-xs break-words text-ink-soft">

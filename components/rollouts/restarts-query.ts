@@ -1,4 +1,4 @@
-/** Apart from `queries.ts`, because it is part of the first load. */
+/** Separate from `queries.ts`, because it is part of the first load. */
 import type { UseQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../lib/client/types.ts';
 import type { Restarts } from '../../lib/contract/schemas/restarts.ts';
@@ -15,7 +15,7 @@ export function isNotable(restarts: Restarts | undefined): restarts is Restarts 
 }
 
 /**
- * Permits cause no event, so they are polled. The key makes a write refetch them, like the list of clients.
+ * Restart permits cause no event, so they are polled. The key makes a write refetch them, like the list of clients.
  *
  * @param namespace undefined for all that the user may read
  */

@@ -37,7 +37,7 @@ export function RolloutStages({ rollout }: { readonly rollout: Rollout }): React
   );
 }
 
-/** How far each service has got, with its departures. */
+/** How far each service has got, including instances that have left. */
 export function RolloutServices({ rollout }: { readonly rollout: Rollout }): ReactElement {
   return (
     <ul aria-label="Services" className="flex flex-col gap-1 text-xs empty:hidden">

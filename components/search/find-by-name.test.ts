@@ -38,11 +38,11 @@ test('finds an entry by its namespace and its key together', async () => {
   expect(await find('prod new')).toEqual(['shop/prod features/newest', 'payments/prod features/new'].toSorted());
 });
 
-test('names first what is called so, then what only begins so', async () => {
+test('ranks exact matches before prefix matches', async () => {
   expect(await find('TIMEOUT')).toEqual(['shop/prod timeout', 'shop/prod db/timeout', 'shop/prod http/timeout-ms']);
 });
 
-test('asks for the word that says most', () => {
+test('searches for the most selective word', () => {
   expect(searchedWord(['payments/prod', 'pool'], ['payments/prod'])).toBe('pool');
   expect(searchedWord(['a', 'abc'], [])).toBe('abc');
 });

@@ -40,7 +40,7 @@ function useRestrictParameter(path: string, { isLoaded, textOf, set }: PolicyDra
   }, [isLoaded, key]);
 }
 
-/** Namespaces that include those at and below a path. The list of all waits for a node that is behind, which Settings must not. */
+/** Returns at least the namespaces at and below a path. It does not rely on the full list, which waits while the node is behind. */
 function useNamesAt(path: string): readonly string[] {
   const { reader } = useConsole();
   const all = useNamespaceNames();

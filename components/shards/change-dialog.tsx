@@ -34,7 +34,7 @@ export interface ChangeDialogProps {
   readonly children: ReactNode;
   /** Request for the change; null if the fields are invalid. `onAsk` then explains the problem. */
   readonly request: ShardRequest | null;
-  /** Called when the reader asks for a plan of what is in the fields; null if there are no fields, so that the plan is made at once. */
+  /** Called when the user requests a plan while the fields are invalid; null if there are no fields, so that the plan is made at once. */
   readonly onAsk: (() => void) | null;
   /** Whether there is no plan, because the change moves nothing. */
   readonly plain?: boolean | undefined;
@@ -144,7 +144,7 @@ function PlanPart({ plan, marks }: { readonly plan: Planning; readonly marks: Re
   );
 }
 
-/** Makes the change. A repeated request keeps its idempotency key, so it never makes the change twice, even if an answer was lost. */
+/** Makes the change. A repeated request keeps its idempotency key, so it never makes the change twice, even if a response was lost. */
 function useChange(request: ShardRequest | null, done: string, onDone: () => void) {
   const { reader } = useConsole();
   const queries = useQueryClient();

@@ -16,7 +16,7 @@ export interface GroupsPanelProps {
   readonly registry: Registry;
   readonly status: ClusterStatus | null;
   readonly marks: ReadonlyMap<string, Mark>;
-  /** Opens the dialog of a change; null if the reader may not make changes, or none are possible. */
+  /** Opens the dialog of a change; null if the user may not make changes, or none are possible. */
   readonly onAction: ((work: ShardAction) => void) | null;
 }
 

@@ -18,9 +18,9 @@ const NOTHING: ReadonlySet<number> = new Set();
 export interface MapPanelProps {
   readonly registry: Registry;
   readonly marks: ReadonlyMap<string, Mark>;
-  /** Partition that the reader has searched for; null if there is none. */
+  /** Partition that the user has searched for; null if there is none. */
   readonly found: number | null;
-  /** Opens the dialog of a change; null if the reader may not make changes. */
+  /** Opens the dialog of a change; null if the user may not make changes. */
   readonly onAction: ((work: ShardAction) => void) | null;
   /** Whether another change has to end first. */
   readonly moving: boolean;

@@ -23,7 +23,7 @@ export interface MovesListProps {
   readonly registry: Registry;
   readonly status: ClusterStatus | null;
   readonly marks: ReadonlyMap<string, Mark>;
-  /** Opens the dialog of a change; null if the reader may not make changes. */
+  /** Opens the dialog of a change; null if the user may not make changes. */
   readonly onAction: ((work: ShardAction) => void) | null;
 }
 

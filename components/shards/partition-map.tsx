@@ -14,7 +14,7 @@ export interface PartitionMapProps {
   /** Group that still has the data of a partition, while a move has not taken it to the group to which it is routed. */
   readonly held: ReadonlyMap<number, string>;
   readonly marks: ReadonlyMap<string, Mark>;
-  /** Partition that the reader has searched for; null if there is none. */
+  /** Partition that the user has searched for; null if there is none. */
   readonly found: number | null;
   /** Selected partitions, with a function that changes them; null if none can be selected. */
   readonly picking: { readonly picked: ReadonlySet<number>; readonly onPick: (picked: ReadonlySet<number>) => void } | null;

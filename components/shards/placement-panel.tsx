@@ -21,12 +21,12 @@ import { readState } from '../shell/reads/read-state.ts';
 import { formatHex } from './ranges.ts';
 
 export interface WherePanelProps {
-  /** Namespace in the address; null if there is none. */
+  /** Namespace in the URL; null if there is none. */
   readonly namespace: string | null;
   readonly marks: ReadonlyMap<string, Mark>;
 }
 
-/** Shows which group stores a namespace, and why. The namespace is part of the address. */
+/** Shows which group stores a namespace, and why. The namespace is part of the URL. */
 export function PlacementPanel({ namespace, marks }: WherePanelProps): ReactElement {
   const { reader } = useConsole();
   const [fault, setFault] = useState<string | null>(null);

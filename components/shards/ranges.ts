@@ -16,7 +16,7 @@ export function partitionsText(partitions: readonly number[]): string {
   return runs.map(({ first, last }) => (first === last ? String(first) : `${first}–${last}`)).join(', ');
 }
 
-/** Parses partitions that the reader has typed. Returns them, or the first part that is invalid. */
+/** Parses partitions that the user has typed. Returns them, or the first part that is invalid. */
 export function partitionsOf(
   typed: string,
 ): { readonly partitions: readonly number[]; readonly fault: null } | { readonly partitions: null; readonly fault: string } {

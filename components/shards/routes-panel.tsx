@@ -13,7 +13,7 @@ export interface RoutesPanelProps {
   readonly marks: ReadonlyMap<string, Mark>;
   /** Whether another change has to end first. */
   readonly moving: boolean;
-  /** Opens the dialog of a change; null if the reader may not make changes. */
+  /** Opens the dialog of a change; null if the user may not make changes. */
   readonly onAction: ((work: ShardAction) => void) | null;
 }
 

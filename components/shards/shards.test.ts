@@ -40,7 +40,7 @@ function registry(more: Partial<Registry> = {}): Registry {
 }
 
 describe('partitions as text', () => {
-  test('are read as they are written', () => {
+  test('round-trip through formatting and parsing', () => {
     fc.assert(
       fc.property(fc.uniqueArray(fc.integer({ min: 0, max: 255 })), (partitions) => {
         expect(partitionsOf(partitionsText(partitions))).toEqual({ partitions: partitions.toSorted((a, b) => a - b), fault: null });
@@ -48,12 +48,12 @@ describe('partitions as text', () => {
     );
   });
 
-  test('say what is no partition', () => {
+  test('report the part that is invalid', () => {
     expect(partitionsOf('0-3, 32 7')).toEqual({ partitions: [0, 1, 2, 3, 7, 32], fault: null });
     expect(['256', '5-2', 'x', '1-', '-1'].map((typed) => partitionsOf(typed).fault)).toEqual(['256', '5-2', 'x', '1-', '-1']);
   });
 
-  test('stand in ranges beside prefixes', () => {
+  test('are described together with prefixes in a range', () => {
     expect(
       rangeLines([
         { prefix: null, except: ['teams'], partitions: [0, 1, 2, 9] },
@@ -71,8 +71,8 @@ test('groups have letters that never repeat', () => {
   expect([letters[0], letters[25], letters[26], letters[62]]).toEqual(['A', 'Z', 'AA', 'BK']);
 });
 
-describe('what may be done', () => {
-  test('depends on what leads to a group', () => {
+describe('preconditions', () => {
+  test('a group can be retired only if nothing is routed to it', () => {
     const shown = registry();
     expect(shown.groups.map((group) => whyKept(group, shown))).toEqual(['built in', 'in use: 2 partitions']);
     const free = { ...(shown.groups[1] as Registry['groups'][number]), partitions: 0 };
@@ -82,12 +82,12 @@ describe('what may be done', () => {
     expect(isAlone(registry({ groups: [shown.groups[0] as never, { ...free, state: 'retired' }] }))).toBe(true);
   });
 
-  test('waits for moves that are announced, not for those that were undone', () => {
+  test('a change waits for announced moves, but not for undone ones', () => {
     expect(underWay(registry({ moves: [move({ phase: 'voided' })] }))).toBeNull();
     expect(underWay(registry({ moves: [move({ phase: 'voided' }), move({ id: 'm3-2' })] }))?.id).toBe('m3-2');
   });
 
-  test('leaves what was undone where it is, by the lines that route it', () => {
+  test('the data of an undone move is kept in place by routing it back', () => {
     expect(stayRequest(move(), registry())).toEqual({ partitions: [3, 4] });
     const routed = move({ range: [{ prefix: 'teams', except: [], partitions: null }] });
     expect(stayRequest(routed, registry({ routes: [{ prefix: 'teams', group: 'g1' }] }))).toEqual({ prefix: 'teams' });
@@ -95,14 +95,14 @@ describe('what may be done', () => {
   });
 });
 
-test('shows where partitions still lie while they are on their way', () => {
+test('moving partitions are listed with their source group', () => {
   expect([...heldPartitions(registry({ moves: [move()] }))]).toEqual([
     [3, 'default'],
     [4, 'default'],
   ]);
 });
 
-test('says what a move waits for', () => {
+test('a move reports what it waits for', () => {
   const status = statusOf({ commit: 5, replicas: [{ node: 'n1', last: 5, applied: 5 }] });
   const [first] = status.groups;
   if (first === undefined) throw new Error('there is a group');
@@ -114,7 +114,7 @@ test('says what a move waits for', () => {
   expect(moves.map((one) => waitsFor(one, registry({ moves }), status))).toEqual([null, 'Waiting for m3-1 to finish.']);
 });
 
-test('tells from the audit when a move was done and for how long its range was fenced', () => {
+test('derives from the audit when a move was done and for how long its range was fenced', () => {
   const [fenced, done] = ['2026-03-01T12:00:00.000Z', '2026-03-01T12:00:00.120Z'];
   expect(
     moveTimesOf([

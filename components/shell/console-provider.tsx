@@ -19,7 +19,7 @@ import { watchSession } from './sign-in/watch-session.ts';
 /** Maximum waiting time of the first attempt. It is short, so that the page can soon show what it waits for. Later attempts wait longer. */
 const FIRST_WAIT_MS = 300;
 const WAIT_MS = 1500;
-/** Maximum waiting time of a linearizable read, which needs an answer from a quorum. */
+/** Maximum waiting time of a linearizable read, which needs a response from a quorum. */
 const QUORUM_WAIT_MS = 5000;
 
 export type Dropped = Extract<Notice, { type: 'version-dropped' }>;
@@ -35,7 +35,7 @@ export interface Console {
   readonly readFromLeader: (node: string) => Promise<void>;
   readonly choice: ReadingChoice;
   readonly setChoice: (choice: ReadingChoice) => void;
-  /** Versions that this cluster has refused. The reader has not been told yet. */
+  /** Versions that this cluster has refused. The user has not been notified yet. */
   readonly dropped: readonly Dropped[];
   readonly dismissDropped: () => void;
   /** Adds versions that the server's render has dropped. */
@@ -101,7 +101,7 @@ export function ConsoleProvider({
 
   useEffect(() => shareToken(client.session, clusterId), [client, clusterId]);
 
-  // Answers from the server's render count as seen. Each token is observed only once. Otherwise every event of a query could bring back
+  // Responses from the server's render count as seen. Each token is observed only once. Otherwise every event of a query could bring back
   // versions that the session has dropped after a restore, because they are still in the cache.
   useEffect(() => {
     const seen = new WeakMap<object, string>();
@@ -147,7 +147,7 @@ export function ConsoleProvider({
       dropped,
       dismissDropped: () => setDropped([]),
       takeDropped: (more) => {
-        // `drop` returns null if the session no longer contains the history, so the reader is told only once.
+        // `drop` returns null if the session no longer contains the history, so the user is notified only once.
         const news = more.filter(({ history }) => client.session.drop(history) !== null);
         if (news.length > 0) setDropped((before) => [...before, ...news]);
       },

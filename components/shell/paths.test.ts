@@ -26,7 +26,7 @@ describe('addresses', () => {
     ['/ns/shop%2Fprod/entry/100%25/history?from=1&to=2', '/history/shop/prod?key=100%25&from=1&to=2'],
     ['/ns/shop/entry/100%', '/entry/shop?key=100%25'],
     ['/ns/', '/'],
-  ])('of the first version lead on: %s', (old, now) => {
+  ])('of the first version are redirected: %s', (old, now) => {
     expect(currentAddress(old)).toBe(now);
   });
 

@@ -5,7 +5,7 @@ import { covers } from '../../lib/contract/scope.ts';
 import { useConsole } from './console-provider.tsx';
 import { administers } from './administers.ts';
 
-/** Returns whether the reader has a role, or a higher one, in a namespace. */
+/** Returns whether the user has a role, or a higher one, in a namespace. */
 export function useMay(role: Exclude<Role, 'viewer'>, namespace: string): boolean {
   return useMayIn()(role, namespace);
 }
@@ -16,7 +16,7 @@ export function useMayIn(): (role: Exclude<Role, 'viewer'>, namespace: string) =
   return (role, namespace) => grants.some((grant) => ROLES.indexOf(grant.role) >= ROLES.indexOf(role) && covers(grant.scope, namespace));
 }
 
-/** Returns whether the reader may act on the cluster. Only administrators whose access is not limited to some namespaces may do so. */
+/** Returns whether the user may act on the cluster. Only administrators whose access is not limited to some namespaces may do so. */
 export function useMayAct(): boolean {
   return administers(useConsole().session);
 }

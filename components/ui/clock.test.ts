@@ -8,7 +8,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-test('tells all that listen the same time in one go, and those that come later at once', () => {
+test('notifies all listeners of the same time together, and a new listener at once', () => {
   const told: string[] = [];
   const first = listenToClock(1000, (nowMs) => told.push(`first ${nowMs}`));
   vi.advanceTimersByTime(400);

@@ -9,7 +9,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-test('a part that cannot be loaded is reported until it has come, by itself or when the reader asks', async () => {
+test('a part that cannot be loaded is reported until an automatic or manual retry succeeds', async () => {
   const said: boolean[] = [];
   const stop = listenToMissing(() => said.push(isAnyMissing()));
   let works = false;

@@ -17,7 +17,7 @@ export function lazyPart<P extends object>(load: () => Promise<ComponentType<P>>
   return partOf(load, reportMissing);
 }
 
-/** Creates a part that the page does not need. Nobody is told when it cannot be loaded. */
+/** Creates a part that the page does not need. A failure to load it is not reported. */
 export function sidePart<P extends object>(load: () => Promise<ComponentType<P>>): LazyPart<P> {
   return partOf(load, () => () => undefined);
 }
@@ -32,7 +32,7 @@ export async function loadQuietly<T>(load: () => Promise<T>): Promise<T> {
   return loadWithRetry(load, () => () => undefined);
 }
 
-/** Loads a part, however many attempts that takes. Each one begins after a pause, or when the reader asks for it. */
+/** Loads a part, however many attempts that takes. Each one begins after a pause, or when the user asks for it. */
 export async function loadWithRetry<T>(load: () => Promise<T>, report: typeof reportMissing): Promise<T> {
   let hurry = (): void => undefined;
   let takeBack: (() => void) | null = null;

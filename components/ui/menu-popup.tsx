@@ -9,7 +9,7 @@ import type { MenuChoice, MenuPart } from './menu.tsx';
 import { useNonce } from './nonce.tsx';
 import type { PopupProps } from './on-demand.tsx';
 
-/** Popup of a menu. It is open from the start, because it is loaded only when the reader opens it. */
+/** Popup of a menu. It is open from the start, because it is loaded only when the user opens it. */
 export function Popup({ trigger, parts }: PopupProps & { readonly parts: readonly MenuPart[] }): ReactElement {
   return (
     <CSPProvider nonce={useNonce()}>

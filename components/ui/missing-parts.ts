@@ -25,7 +25,7 @@ export function loadMissing(): void {
   for (const retry of retries) retry();
 }
 
-/** Calls a function whenever the answer of `isAnyMissing` may have changed. */
+/** Calls a function whenever the result of `isAnyMissing` may have changed. */
 export function listenToMissing(listener: () => void): () => void {
   listeners.add(listener);
   return () => listeners.delete(listener);

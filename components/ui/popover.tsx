@@ -5,7 +5,7 @@ import { Popover as Base } from '@base-ui/react/popover';
 import type { ReactElement, ReactNode } from 'react';
 import { useNonce } from './nonce.tsx';
 
-/** A popover with details. It is open from the start, because it is loaded only when the reader opens it. */
+/** A popover with details. It is open from the start, because it is loaded only when the user opens it. */
 export function Popover({
   trigger,
   title,

@@ -2,7 +2,7 @@ import { Check } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
 import { cx } from './cx.ts';
 
-/** How far a step of a list is, said to whom sees no marks. */
+/** The state of a step as text for screen readers. */
 const STATE_LABELS = { done: 'done', now: 'now', stuck: 'now', later: 'to come' } as const;
 
 /** State of a step. `stuck` is the current step if it does not continue by itself. */

@@ -10,19 +10,19 @@ describe('times', () => {
     });
   });
 
-  test('stay as they came where they are none', () => {
+  test('are returned unchanged if they cannot be parsed', () => {
     expect(timeIn('UTC', 'soon')).toEqual({ short: 'soon', exact: 'soon' });
   });
 });
 
 describe('the cookie of the zone', () => {
-  test('goes there and back', () => {
+  test('round-trips', () => {
     for (const zone of [defaultZone, { choice: 'utc', zone: 'UTC' }, { choice: 'local', zone: 'America/New_York' }] as const) {
       expect(decodeZone(encodeZone(zone))).toEqual(zone);
     }
   });
 
-  test('is the default where it is no zone', () => {
+  test('falls back to the default for an invalid zone', () => {
     for (const value of [undefined, '', '%', 'local~Nowhere/Land', 'local', 'x~UTC'])
       expect(decodeZone(value), String(value)).toEqual(defaultZone);
   });

@@ -1,4 +1,4 @@
-/** Time zone in which times are shown: the reader's own, or UTC. */
+/** Time zone in which times are shown: the user's own, or UTC. */
 export type ZoneChoice = 'local' | 'utc';
 
 export interface TimeZone {

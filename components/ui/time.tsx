@@ -99,7 +99,7 @@ export function Ago({ time }: { readonly time: string }): ReactElement {
   );
 }
 
-/** Shows a time, local or in UTC as the reader has chosen. The exact time appears on hover. */
+/** Shows a time, local or in UTC as the user has chosen. The exact time appears on hover. */
 export function Moment({ time }: { readonly time: string }): ReactElement {
   const { short, exact } = timeIn(useContext(Zone), time);
   return (

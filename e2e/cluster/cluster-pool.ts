@@ -7,7 +7,7 @@ import { RealCluster, type RealClusterOptions } from './cluster.ts';
 import type { NodeProcess } from './node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 
-/** Little log is kept, so that a node which was away for long needs a copy of the state. Old history and audit events go. */
+/** Retains little log, so that a node that was down for long needs a snapshot. Old history and audit events are pruned. */
 export const SHORT_LOG: RealClusterOptions = {
   proxied: true,
   flags: ['--log-tail-entries', '2', '--checkpoint-interval', '500ms', '--history-keep', '3/1h', '--audit-keep', '1h'],
@@ -26,7 +26,7 @@ process.once('SIGTERM', () => {
   process.kill(process.pid, 'SIGTERM');
 });
 
-/** Time for a cluster to get over what a file has done to it. */
+/** Time for a cluster to recover from what a file has done to it. */
 const RECOVERY_MS = 20_000;
 
 /** Whether a cluster is like one that was just started, apart from its data. */
@@ -41,7 +41,7 @@ async function isAsNew(cluster: RealCluster): Promise<boolean> {
     RECOVERY_MS,
   );
   if (!(await healthy.catch(() => false))) return false;
-  // Tokens have another form for good once there was a second group.
+  // Once a second group has existed, tokens permanently have another format.
   const { epoch } = (await cluster.api(cluster.nodes[0] as NodeProcess, '/cluster/registry')).json;
   return epoch === 0;
 }

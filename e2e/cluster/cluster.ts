@@ -21,15 +21,15 @@ export interface RealClusterOptions {
   readonly flags?: readonly string[] | undefined;
   readonly env?: Readonly<Record<string, string>> | undefined;
   /**
-   * Key of an administrator. By default it is random. Restored data keeps its keys, so they have to be given. With null the nodes draw it
-   * themselves, and every request has to name its key.
+   * Key of an administrator. By default it is random. Restored data keeps its keys, so they have to be given. With null the nodes generate
+   * it themselves, and every request has to name its key.
    */
   readonly adminKey?: string | null | undefined;
   /** URL of the store that keeps the log. The log must already exist, and the nodes find each other through it. */
   readonly log?: string | undefined;
   /**
-   * Whether the nodes compare their replicas, as they do by default. To do so takes each a third of its start again. With a log in a store
-   * they always do, because that is cut only behind states that were compared.
+   * Whether the nodes compare their replicas, as they do by default outside tests. It makes each node's start take a third longer. With an
+   * external log they always do, because that log is truncated only up to states that were compared.
    */
   readonly compares?: boolean | undefined;
   /** Whether there is a proxy in front of every peer port. See `network`. */

@@ -19,7 +19,7 @@ export interface RawAnswer {
   /** Headers with names in lower case. Repeated lines are joined by a comma. */
   readonly headers: Readonly<Record<string, string>>;
   readonly text: string;
-  /** Body of the answer if it is JSON; an empty object otherwise. */
+  /** Body of the response if it is JSON; an empty object otherwise. */
   readonly json: Readonly<Record<string, unknown>>;
   /** Value of `code` if the body is a problem; null otherwise. */
   readonly code: string | null;
@@ -31,7 +31,7 @@ export interface RawAnswer {
 
 const REQUEST_MS_MAX = 40_000;
 
-/** @throws Error if there was no complete answer, because the connection was refused or cut, or the request timed out or was aborted */
+/** @throws Error if there was no complete response, because the connection was refused or cut, or the request timed out or was aborted */
 export async function rawRequest(url: string, options: RawRequest = {}): Promise<RawAnswer> {
   const { method = 'GET', headers = {}, body, signal, timeoutMs = REQUEST_MS_MAX } = options;
   const content = body === undefined ? null : Buffer.from(typeof body === 'string' ? body : JSON.stringify(body));

@@ -10,7 +10,7 @@ import type { RawAnswer } from './http.ts';
 
 const KEYS_PER_WRITER = 4;
 const RETRY_MS = 50;
-/** Rest between two writes. Without it the writers take all processors from the nodes that come back meanwhile. */
+/** Pause between two writes. Without it, the writers starve restarting nodes of CPU. */
 const REST_MS = 10;
 /** Number of characters that distinguish a value from all others. */
 const VALUE_START = 60;
@@ -57,7 +57,7 @@ class Writer {
     }
   }
 
-  /** Reads a key from any node with the token of its last write. The answer must show this write, or say that the node cannot. */
+  /** Reads a key from any node with the token of its last write. The response must show this write, or say that the node cannot. */
   async #readBack(key: string): Promise<void> {
     const last = this.written.get(key)?.at(-1);
     const answer = await this.#ask('GET', key, undefined, { 'x-confman-min-version': last?.token ?? '', 'x-confman-max-wait': '1s' });
@@ -77,7 +77,7 @@ class Writer {
         timeoutMs: 10_000,
       });
     } catch {
-      // The request was cut off or refused, or got no answer. Its result is unknown.
+      // The request was cut off or refused, or got no response. Its result is unknown.
       return null;
     }
   }
@@ -107,7 +107,7 @@ export class Load {
     return new Load(cluster, writers, padding);
   }
 
-  /** Answers that no fault can explain. */
+  /** Responses that no injected fault can explain. */
   get faults(): readonly string[] {
     return this.#faults;
   }

@@ -157,7 +157,7 @@ export class NodeProcess {
     return this.ended();
   }
 
-  /** Kills the process with `kill -9`, and waits until it is gone. */
+  /** Kills the process with `kill -9`, and waits until it has exited. */
   async kill(): Promise<void> {
     if (this.#child !== null) await this.#signal('SIGKILL');
   }

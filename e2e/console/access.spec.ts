@@ -34,7 +34,7 @@ test('creates a key whose secret is shown once and works, and revokes it by name
   const secret = await dialog.getByRole('textbox', { name: 'Secret' }).inputValue();
   expect(secret).toMatch(/^confman_/);
   await expectDialogFits(page);
-  // It goes away only knowingly.
+  // The dialog closes only after an explicit confirmation.
   await page.keyboard.press('Escape');
   await expect(dialog.getByRole('textbox', { name: 'Secret' })).toBeVisible();
   await expect(dialog.getByRole('button', { name: 'Done' })).toBeDisabled();
@@ -43,7 +43,7 @@ test('creates a key whose secret is shown once and works, and revokes it by name
   await expect(dialog).toHaveCount(0);
   expect(await page.content()).not.toContain(secret);
 
-  // What the page shows, its node has: a program that has never asked it before is let in from then on.
+  // The node has applied what the page shows, so it now accepts the key from a new client.
   const row = table.getByRole('row').filter({ hasText: name });
   await expect(row).toContainText('teams/pay, teams/shop');
   const service = createClient({ endpoints: [cluster.node('n1').url], key: secret });
@@ -62,7 +62,7 @@ test('creates a key whose secret is shown once and works, and revokes it by name
   await expect(row).toContainText('revoked');
 });
 
-test('saves no access rule over the change of somebody else unless told so, and loses nothing that is typed', async ({ as, api }) => {
+test('saves no access rule over the change of somebody else without confirmation, and loses nothing that is typed', async ({ as, api }) => {
   const name = uniqueName();
   const rules = api.client.accessRules;
   const rule: PutAccessRuleRequest = { issuer: 'https://issuer.example', when: [{ claim: 'sub', is: 'a' }], role: 'viewer' };

@@ -5,8 +5,8 @@ import { Shell } from '../pages/shell.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
 import { expectUsableEverywhere, PHONE } from '../support/appearance.ts';
 
-test('has pages that everybody can use, at a desk and on a phone', async ({ as, api, namespace }) => {
-  // Seven pages, and each is looked at in full.
+test('has accessible pages, on a desktop and on a phone', async ({ as, api, namespace }) => {
+  // Seven pages, and each is checked in full.
   test.slow();
   await api.client.namespaces.put(namespace, { description: 'Looked at by a test', owner: 'e2e' });
   await api.client.config.put(namespace, 'limits', { value: '{\n  "max": 120\n}\n', type: 'json', message: 'Raised' });
@@ -45,7 +45,7 @@ test('has pages that everybody can use, at a desk and on a phone', async ({ as, 
   await expectUsableEverywhere(page);
 });
 
-test('has menus, popovers and dialogs that everybody can use', async ({ as, api, namespace }) => {
+test('has accessible menus, popovers and dialogs', async ({ as, api, namespace }) => {
   await api.client.config.put(namespace, 'greeting', { value: 'hello' });
   const page = await as('admin', { at: paths.home });
   const shell = new Shell(page);

@@ -4,9 +4,9 @@ import { HistoryPage } from '../pages/history-page.ts';
 import { expect, test } from '../support/fixtures.ts';
 import { expectNothingMoved, expectUsableEverywhere, PHONE } from '../support/appearance.ts';
 
-// That nothing moves while these pages are loaded at a desk is looked at in the tests of what they do.
-test('has pages of what happened that everybody can use, at a desk and on a phone', async ({ as, api, namespace }) => {
-  // Five pages and two dialogs, and each is looked at in full.
+// Layout shifts on a desktop are checked in the functional tests of these pages.
+test('has accessible activity pages, on a desktop and on a phone', async ({ as, api, namespace }) => {
+  // Five pages and two dialogs, and each is checked in full.
   test.slow();
   const { config } = api.client;
   await config.put(namespace, 'limits', { value: '{\n  "max": 120\n}\n', type: 'json', message: 'First' });

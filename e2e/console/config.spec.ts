@@ -81,7 +81,7 @@ test('scrolls the list of namespaces, never the page', async ({ as, api, namespa
   expect(await page.evaluate(() => document.documentElement.scrollHeight - window.innerHeight)).toBe(0);
 });
 
-test('leads from a value that is not valid for its type to its fault, not to a review', async ({ as, api, namespace }) => {
+test('jumps to the error in an invalid value instead of opening the review', async ({ as, api, namespace }) => {
   await api.client.config.put(namespace, 'limits', { value: '{"max": 1}', type: 'json' });
   const page = await as('editor');
   const entry = new EntryPage(page);
@@ -91,7 +91,7 @@ test('leads from a value that is not valid for its type to its fault, not to a r
   await entry.reviewButton.click();
   await expect(page.getByRole('alert').filter({ hasText: 'This cannot be saved yet. Line 2:' })).toBeVisible();
   await expect(entry.review).toHaveCount(0);
-  // The caret is where the fault is.
+  // The caret is where the error is.
   await page.keyboard.press('Delete');
   await expect(entry.editor).toContainText('"max": othing');
 });
@@ -138,7 +138,7 @@ test('keeps what was typed into each of two tabs, and offers both', async ({ as,
   await expect(third.editor).toHaveText('typed into the second');
 });
 
-test('lets a viewer read, and says why no more', async ({ as, api, namespace }) => {
+test('lets a viewer read, and explains why they cannot edit', async ({ as, api, namespace }) => {
   await api.client.config.put(namespace, 'greeting', { value: 'hello' });
   const page = await as('viewer');
   const entry = new EntryPage(page);

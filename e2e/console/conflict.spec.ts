@@ -32,7 +32,7 @@ test('merges two people who edit the same entry in different places', async ({ a
   await expect(second.editor).toContainText('"shop-eu"');
 });
 
-test('lets each place that both have changed be chosen, and the result be edited', async ({ as, api, namespace }) => {
+test('lets the user resolve each conflict, and edit the result', async ({ as, api, namespace }) => {
   test.slow();
   await api.client.config.put(namespace, 'service', { value: base, type: 'json' });
   const page = await as('editor');
@@ -88,7 +88,7 @@ test('leads to the merge when the save itself comes too late, and takes theirs o
   await expect(entry.review).toContainText('You both changed the same place');
   await entry.review.getByRole('button', { name: 'Take theirs' }).click();
   await expect(entry.editor).toHaveText('theirs');
-  // What was typed can be had back.
+  // What was typed can be restored.
   await entry.editor.click();
   await page.keyboard.press('ControlOrMeta+z');
   await expect(entry.editor).toHaveText('mine');

@@ -166,7 +166,7 @@ test('goes through revisions by keyboard', async ({ as, api, namespace }) => {
   await expect(history.timeline.getByRole('listitem').first()).toContainText('By keyboard');
 });
 
-test('has the number of each line beside it in one column, also for whom nothing may move', async ({ as, api, namespace }) => {
+test('aligns line numbers in the single-column diff, also with reduced motion', async ({ as, api, namespace }) => {
   const { config } = api.client;
   for (const max of [1, 2]) await config.put(namespace, 'limits', { value: `{\n  "max": ${max}\n}\n`, type: 'json' });
   const page = await as('viewer');

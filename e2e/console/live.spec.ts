@@ -4,7 +4,7 @@ import { EntryPage } from '../pages/entry-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect, test } from '../support/fixtures.ts';
 
-/** Event streams that a page has asked for, from now on. */
+/** Event streams that a page has requested, from now on. */
 function streamsOf(page: Page): readonly string[] {
   const streams: string[] = [];
   page.on('request', (request) => {

@@ -32,7 +32,7 @@ test('imports a thousand files, browses, searches and edits them', async ({ as, 
 
   const shell = new Shell(page);
   await shell.command('actionlint');
-  // An entry by its key: until the answers are here, the namespace itself and places of the word in values stand there too.
+  // Finds an entry by its key. Until the responses arrive, the list also has the namespace and matches in values.
   await shell.palette
     .getByRole('option', { name: new RegExp(`^\\S*actionlint\\S*\\s+${namespace}$`) })
     .first()
@@ -183,7 +183,7 @@ test('edits and deletes a namespace, and says what goes with it', async ({ as, a
   await expect(submit).toBeDisabled();
   await config.dialog.getByRole('textbox').fill(namespace);
   await submit.click();
-  // Home, which looks otherwise where this was the only namespace of the cluster.
+  // Home, which looks different if this was the only namespace of the cluster.
   await expect(page).toHaveURL((url) => url.pathname === '/');
   await expect(page.getByRole('heading', { level: 1, name: /^(Configuration|Create your first service)$/ })).toBeVisible();
   await expect(config.inTree(namespace)).toHaveCount(0);

@@ -38,7 +38,7 @@ test('shows what a namespace was, and goes back to it in one change', async ({ a
   }
   await page.setViewportSize({ width: 1280, height: 800 });
 
-  // The address holds the moment.
+  // The point in time is part of the URL.
   await page.reload();
   await page.getByRole('button', { name: 'Restore all 3 keys' }).click();
   await expect(pages.dialog).toContainText('Saved together, or not at all');
@@ -59,7 +59,7 @@ test('shows what a namespace was, and goes back to it in one change', async ({ a
   expect([changed?.version === deleted?.version, kept?.version]).toEqual([true, first.version]);
 });
 
-test('looks back from a namespace that is gone, and says when history ends', async ({ as, api, namespace }) => {
+test('shows the past of a deleted namespace, and says when history ends', async ({ as, api, namespace }) => {
   const { data } = await api.client.config.put(namespace, 'only', { value: 'x' });
   await api.client.namespaces.delete(namespace);
   const page = await as('editor');

@@ -16,7 +16,7 @@ const places = (namespace: string, needle: string): readonly string[] => [
   paths.search(needle, 'value'),
 ];
 
-test('hides secrets until somebody asks, wherever values are shown', async ({ as, api, namespace }) => {
+test('hides secrets until they are revealed, wherever values are shown', async ({ as, api, namespace }) => {
   test.slow();
   const { config } = api.client;
   // Unlike any other text on a page, and the same for nobody else.
@@ -35,7 +35,7 @@ test('hides secrets until somebody asks, wherever values are shown', async ({ as
     if (place.startsWith('/compare')) {
       await expect(page.getByRole('button', { name: 'db/password: Different' })).toBeVisible();
       await expect(shown(page)).toHaveCount(0);
-      // One key in detail stands in a dialog.
+      // The details of one key are in a dialog.
       await page.getByRole('button', { name: 'db/password: Different' }).click();
       const detail = page.getByRole('dialog');
       await expect(detail.getByRole('button', { name: /^Show the value of/ })).toBeVisible();
@@ -46,7 +46,7 @@ test('hides secrets until somebody asks, wherever values are shown', async ({ as
     }
   }
 
-  // Asked for, the value takes the keyboard, and what follows on this page shows it too.
+  // A revealed value gets the focus, and stays revealed on this page.
   const entry = new EntryPage(page);
   await entry.open(namespace, 'db/password');
   await page.getByRole('button', { name: 'Show the value of db/password' }).press('Enter');

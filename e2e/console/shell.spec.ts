@@ -55,7 +55,7 @@ test.describe('while nothing can be loaded', () => {
   });
 });
 
-test('takes what is typed before the palette has come', async ({ as }) => {
+test('keeps what is typed before the palette has loaded', async ({ as }) => {
   const page = await as('viewer', { at: paths.home });
   const shell = new Shell(page);
   await expect(shell.strip).toContainText('live');
@@ -78,25 +78,21 @@ test('takes what is typed before the palette has come', async ({ as }) => {
   await expect(shell.palette.getByRole('combobox')).toHaveValue('no such thing!');
 });
 
-test(
-  'finds text in values, shows the place, and keeps the search in the address',
-  { tag: '@quick:search' },
-  async ({ as, api, namespace }) => {
-    await api.client.config.put(namespace, 'haystack', { value: `first\nsecond has ${namespace}-needle inside\n` });
-    const page = await as('viewer');
-    await page.goto('/search');
-    await page.getByRole('searchbox', { name: 'Search keys and values' }).fill(`${namespace}-NEEDLE`);
-    await page.keyboard.press('Enter');
-    const results = page.getByRole('list', { name: 'Search results' });
-    await expect(results.getByRole('listitem')).toHaveCount(1);
-    await expect(results.locator('mark')).toHaveText(`${namespace}-needle`);
-    await expectAccessible(page);
-    await page.reload();
-    await expect(results.getByRole('link', { name: 'haystack' })).toBeVisible();
-  },
-);
+test('finds text in values, shows the match, and keeps the search in the URL', { tag: '@quick:search' }, async ({ as, api, namespace }) => {
+  await api.client.config.put(namespace, 'haystack', { value: `first\nsecond has ${namespace}-needle inside\n` });
+  const page = await as('viewer');
+  await page.goto('/search');
+  await page.getByRole('searchbox', { name: 'Search keys and values' }).fill(`${namespace}-NEEDLE`);
+  await page.keyboard.press('Enter');
+  const results = page.getByRole('list', { name: 'Search results' });
+  await expect(results.getByRole('listitem')).toHaveCount(1);
+  await expect(results.locator('mark')).toHaveText(`${namespace}-needle`);
+  await expectAccessible(page);
+  await page.reload();
+  await expect(results.getByRole('link', { name: 'haystack' })).toBeVisible();
+});
 
-test('says times in local time or UTC, and remembers which', async ({ as, api, namespace }) => {
+test('shows times in local time or UTC, and remembers which', async ({ as, api, namespace }) => {
   const { data } = await api.client.config.put(namespace, 'timed', { value: 'x' });
   const page = await as('viewer');
   await new ConfigPages(page).open(namespace);
@@ -109,7 +105,7 @@ test('says times in local time or UTC, and remembers which', async ({ as, api, n
   await expect(time).toHaveAttribute('title', utc);
 });
 
-test('asks for another page when somebody goes there, and not before', async ({ as }) => {
+test('requests a page on navigation, and does not prefetch it', async ({ as }) => {
   const page = await as('viewer');
   const asked: string[] = [];
   page.on('request', (request) => {
@@ -134,7 +130,7 @@ test('has its pages in a drawer on a phone', async ({ as }) => {
   await expect(drawer).toHaveCount(0);
 });
 
-test('moves nothing while it loads', async ({ as, api, namespace }) => {
+test('has no layout shift while it loads', async ({ as, api, namespace }) => {
   await api.client.namespaces.put(namespace, { description: 'Nothing jumps here' });
   await api.client.config.put(namespace, 'limits', { value: '{\n  "max": 1\n}\n', type: 'json' });
   const page = await as('editor', { closed: true });

@@ -31,7 +31,7 @@ test.each([
   await fixture.activate(NEW_KEY);
   await fixture.idle();
   await node.terminate();
-  // The scrub has cut the log, so the recovery cannot bring this state up to date.
+  // The scrub has truncated the log, so the recovery cannot bring this state up to date.
   for (const file of stateFiles()) rmSync(file);
   for (const [file, bytes] of saved) writeFileSync(file, bytes);
   const { code, err } = await confman(['recover', '--data', data, '--yes']);

@@ -58,7 +58,9 @@ function matches(traces: readonly Trace[], place: string, content: Buffer): read
   return traces.filter(({ bytes }) => content.includes(bytes)).map(({ kind, of }) => `${kind} of ${of} in ${place}`);
 }
 
-/** Searches the data directories and the output of all nodes, running or not, and the log store. @returns lines `KIND of NAME in PLACE` */
+/**
+ * Searches the data directories and the output of all nodes, running or not, and the log store. @returns lines `KIND of NAME in LOCATION`
+ */
 export async function findStored({ cluster: { folder }, store }: EncryptionFixture, traces: readonly Trace[]): Promise<readonly string[]> {
   const inFiles = await until('no file is removed during the search', () =>
     readdirSync(folder, { recursive: true, withFileTypes: true })

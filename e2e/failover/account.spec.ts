@@ -15,7 +15,7 @@ let cluster: RealCluster;
 let provider: ProviderProcess;
 
 test.beforeAll(async () => {
-  // Known before anything listens there: the nodes are told who vouches for people when they start.
+  // The provider's address is chosen before it listens, because the nodes need it when they start.
   const issuer = `http://127.0.0.1:${(await freePorts(1)).join()}`;
   cluster = await RealCluster.start({
     nodes: 2,
@@ -98,7 +98,7 @@ test('SSO users propose, approve, publish and revert a change request', async ({
 
 test('people sign in with their account, and stay while their provider is down', async ({ page, browser }) => {
   const [first, second] = cluster.nodes.map(({ url }) => url) as [string, string];
-  // By key, as on the first day.
+  // Signs in with an API key, as on a new cluster.
   await page.goto(`${first}/sign-in?next=/access/rules`);
   await expect(page.getByRole('link', { name: BUTTON })).toBeFocused();
   await expectAccessible(page);
@@ -136,7 +136,7 @@ test('people sign in with their account, and stay while their provider is down',
   await ann.goto(`${second}/access/people`);
   await expect(ann.getByRole('cell', { name: 'ann@example.com' })).toBeVisible();
 
-  // The provider is down: who is in stays in, and everybody else is shown the way by key.
+  // The provider is down: existing sessions continue, and everybody else is directed to sign in with an API key.
   await provider.stop();
   await ann.reload();
   await expect(ann.getByRole('button', { name: 'Account: Ann' })).toBeVisible();

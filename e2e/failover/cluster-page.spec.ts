@@ -15,7 +15,7 @@ test('shows on its first paint who leads and what every replica has', { tag: '@q
   await expect(cluster.replica(leader)).toContainText('leader');
   await expect(cluster.timeline).toContainText(`${leader} became leader`);
   await expect(cluster.timeline).toContainText('Cluster formed by');
-  // A viewer looks on, and is told who may do more.
+  // A viewer has read-only access, and sees who may make changes.
   await expect(page.getByRole('button', { name: /^Actions for/ })).toHaveCount(0);
   await expect(page.getByRole('button', { name: 'Back up' })).toHaveCount(0);
   await expect(page.getByText('Only administrators manage nodes')).toBeVisible();
@@ -61,7 +61,7 @@ test('downloads a backup after saying what is in it', async ({ as }) => {
 });
 
 for (const view of LOOKS)
-  test(`can be used by everybody, ${view.where}`, async ({ as }) => {
+  test(`is accessible, ${view.where}`, async ({ as }) => {
     test.slow();
     const page = await as('admin');
     await page.setViewportSize(view.viewport);

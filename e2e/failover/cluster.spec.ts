@@ -31,7 +31,7 @@ test('hands leadership over from the page, by keyboard', async ({ as, api }) => 
   await page.getByRole('menuitem', { name: 'Make leader' }).focus();
   await page.keyboard.press('Enter');
   await expect(cluster.dialog).toContainText('Nothing is lost');
-  // The way out has the focus; the deed is one tab further.
+  // Cancel has the focus; the confirm button is one Tab further.
   await expect(cluster.dialog.getByRole('button', { name: 'Cancel' })).toBeFocused();
   await expectDialogFits(page);
   await page.keyboard.press('Tab');
@@ -41,7 +41,7 @@ test('hands leadership over from the page, by keyboard', async ({ as, api }) => 
   await expect(cluster.timeline).toContainText(`${follower} became leader`);
 });
 
-test('tells that nothing can be saved without a quorum, and recovers', async ({ as, api }) => {
+test('reports that nothing can be saved without a quorum, and recovers', async ({ as, api }) => {
   test.slow();
   const page = await as('viewer');
   const cluster = new ClusterPage(page);

@@ -17,7 +17,7 @@ test('keeps what is typed and saves it when the leader goes away in the middle o
     await page.keyboard.press('ControlOrMeta+End');
     await page.keyboard.insertText(' and while it was away');
     await entry.reviewAndSave('Through an election');
-    // Whether the election was over in time or not: the truth is told, and asking again never writes twice.
+    // Whether or not the election ended in time, the page reports the outcome correctly, and a retry never writes twice.
     await entry.settle(async () => expect(entry.diff).toContainText('typed before and while it was away'));
   } finally {
     await api.cut(leader, false);

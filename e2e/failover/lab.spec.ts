@@ -6,7 +6,7 @@ import { expectUsableEverywhere, PHONE } from '../support/appearance.ts';
 import { test } from '../support/processes.ts';
 import { expectDialogFits } from '../support/dialog-fit.ts';
 
-test('shows what each mode does on a follower whose applying is held', async ({ as, api }) => {
+test('shows what each mode does on a follower whose applying is paused', async ({ as, api }) => {
   test.slow();
   const { follower, leader } = await api.roles();
   const page = await as('admin', { node: leader });
@@ -26,14 +26,14 @@ test('shows what each mode does on a follower whose applying is held', async ({ 
     await lab.openSteps();
     await expect(lab.steps.filter({ hasText: 'not applied yet' })).toHaveCount(1);
 
-    // Waits, says for what, and ends when it is let go.
+    // The read waits, shows for what, and ends when applying is resumed.
     await lab.plan(leader, follower, 'read-your-writes');
     await lab.run.click();
     await expect(lab.waiting).toContainText(follower);
     await lab.release(follower).click();
     await expect(lab.verdict('The read returned the new value')).toContainText('until it had applied your write');
 
-    // Held again, let the leader answer: right, and never old.
+    // Paused again, with the read forwarded to the leader, which never returns the old value.
     await lab.hold(follower).click();
     await expect(lab.hold(follower)).not.toBeChecked();
     await lab.plan(leader, follower, 'linearizable');
@@ -49,7 +49,7 @@ test('shows what each mode does on a follower whose applying is held', async ({ 
   }
 });
 
-test('cuts a node off and takes it back, from the page', { tag: '@quick:lab' }, async ({ as, api }) => {
+test('isolates a node and reconnects it, from the page', { tag: '@quick:lab' }, async ({ as, api }) => {
   const { follower, leader } = await api.roles();
   const page = await as('admin', { node: leader });
   const lab = new LabPage(page);
@@ -66,7 +66,7 @@ test('cuts a node off and takes it back, from the page', { tag: '@quick:lab' }, 
   }
 });
 
-test('tells a viewer why the experiment is not for him, and everybody may look', async ({ as }) => {
+test('lets a viewer see the page, and explains why they cannot run the experiment', async ({ as }) => {
   const page = await as('viewer');
   const lab = new LabPage(page);
   await lab.open();
@@ -91,7 +91,7 @@ test('runs by keyboard alone, and is cleaned up from the page', async ({ as, api
   });
 });
 
-test('can be used by everybody, at a desk and on a phone', async ({ as }) => {
+test('is accessible, on a desktop and on a phone', async ({ as }) => {
   test.slow();
   const page = await as('admin');
   await page.setViewportSize(PHONE);

@@ -6,7 +6,7 @@ import { Shell } from '../pages/shell.ts';
 import { expect } from '../support/fixtures.ts';
 import { test } from '../support/processes.ts';
 
-test('tells the truth about a save without a quorum, keeps the text, and saves it once when asked again', async ({
+test('reports the outcome of a save without a quorum, keeps the text, and saves it once on a retry', async ({
   as,
   api,
   namespace,

@@ -1,4 +1,4 @@
-/** Nodes that die and come while somebody works in the console. */
+/** Nodes that crash or join while somebody works in the console. */
 import type { RealCluster } from '../cluster/cluster.ts';
 import { until } from '../../testing/harness/until.ts';
 import { ClusterPage } from '../pages/cluster-page.ts';
@@ -20,7 +20,7 @@ async function backAgain(processes: RealCluster, id: string): Promise<void> {
   await processes.ready([node]);
 }
 
-test('tells the fate of a save truly when the leader dies in the middle of it, and saves once', async ({
+test('reports the outcome of a save correctly when the leader dies in the middle of it, and saves once', async ({
   as,
   api,
   processes,
@@ -34,7 +34,7 @@ test('tells the fate of a save truly when the leader dies in the middle of it, a
   await entry.open(namespace, 'limit');
   await entry.replaceValue('new');
   try {
-    // The save is on its way when its leader is gone. Before it, the review asks whether the value would do.
+    // The leader dies while the save is in flight. Before the save, the review validates the value.
     let killed = false;
     await page.route('**/config/**', async (route) => {
       const request = route.request();
@@ -83,7 +83,7 @@ test('loses nothing that is typed when the node of its page is killed, and goes 
     await page.keyboard.press('ControlOrMeta+End');
     await page.keyboard.insertText(' and while it was gone');
     await entry.reviewAndSave();
-    // No answer at all: whether it was heard cannot be known here, and that is what is said.
+    // Without a response, the page cannot know whether the request was received, and says so.
     await expect(entry.review.getByRole('alert')).toContainText('Check whether it was saved', LONG);
     await expect(entry.diff).toContainText('typed before and while it was gone');
   } finally {
@@ -97,7 +97,7 @@ test('loses nothing that is typed when the node of its page is killed, and goes 
   });
 });
 
-test('lets a node in, gives it a new disk, and removes it for good', async ({ as, processes }) => {
+test('adds a node, replaces its disk, and removes it permanently', async ({ as, processes }) => {
   test.slow();
   const { id, url, spec } = processes.node('n4');
   const page = await as('admin');
@@ -120,7 +120,7 @@ test('lets a node in, gives it a new disk, and removes it for good', async ({ as
   await expectAccessible(page, 'dialog');
   await cluster.dialog.getByRole('button', { name: 'Close' }).last().click();
 
-  // The page goes on showing how far it is, and the vote ends that.
+  // The page shows the node's progress until it becomes a voter.
   await expect(cluster.progress(id)).toContainText('Start the node with an empty data directory');
   processes.node(id).start();
   await expect(cluster.progress(id)).toHaveCount(0, LONG);

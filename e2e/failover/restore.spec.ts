@@ -1,4 +1,4 @@
-/** A cluster that is restored from a backup while somebody works in the console: what was lost is said, and what was typed is not. */
+/** A cluster that is restored from a backup while somebody works in the console: lost changes are reported, and typed text is kept. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -65,7 +65,7 @@ test('says what a restore has lost, shows what there is, and lets what was typed
   await notice.getByRole('button', { name: 'Got it' }).click();
   await expect(notice).toHaveCount(0);
 
-  // What there is now, and the way on: the backup's value against what was typed.
+  // The page shows the restored value, and compares it with what was typed.
   await page.reload();
   await expect(entry.editor).toHaveText('typed, not saved');
   await expect(notice).toHaveCount(0);

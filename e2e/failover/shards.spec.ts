@@ -12,7 +12,7 @@ import { expectDialogFits } from '../support/dialog-fit.ts';
 
 test.use({ tolerated: GONE });
 
-/** A move on a busy machine. */
+/** Time limit for a move on a busy machine. */
 const LONG = { timeout: 60_000 };
 const [NAMESPACE, OTHER] = ['teams/payments/prod', 'web/prod'];
 
@@ -137,7 +137,7 @@ test(
   { tag: '@quick:shards' },
   async ({ as, api, processes }) => {
     test.slow();
-    // A group with one replica: with its node away it is gone, and the others go on.
+    // A group with one replica is unavailable while its node is down. The other groups keep working.
     await api.client.shards.createGroup({ id: 'lonely', members: ['n3'] });
     const page = await as('viewer');
     const shell = new Shell(page);
@@ -161,7 +161,7 @@ test(
   },
 );
 
-test('retires a group by its typed name once nothing leads to it', { tag: '@quick:shards' }, async ({ as }) => {
+test('retires a group by its typed name once nothing is routed to it', { tag: '@quick:shards' }, async ({ as }) => {
   const page = await as('admin');
   const shards = new ShardsPage(page);
   await shards.open();
@@ -177,7 +177,7 @@ test('retires a group by its typed name once nothing leads to it', { tag: '@quic
   await expect(shards.group('lonely')).toHaveCount(0);
 });
 
-test('has a page of shards that everybody can use, at a desk and on a phone', { tag: '@quick:shards' }, async ({ as }) => {
+test('has an accessible shards page, on a desktop and on a phone', { tag: '@quick:shards' }, async ({ as }) => {
   test.slow();
   const page = await as('admin');
   const shards = new ShardsPage(page);

@@ -32,7 +32,7 @@ test.beforeAll(async ({ api }) => {
     const { data } = await api.client.shards.placement(SOURCE, { consistency: 'linearizable' });
     return data.group === 'second';
   });
-  // After a minute, a node that leads both groups would transfer one, perhaps to the node that a test holds.
+  // After a minute, a node that leads both groups would transfer one, perhaps to the node that a test pauses.
   await until('the groups have different leaders', async () => {
     const main = (await api.status()).groups.find(({ id }) => id === 'default')?.leader;
     return api.client.cluster.transferLeader('second', main === 'n1' ? 'n2' : 'n1');

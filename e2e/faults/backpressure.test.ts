@@ -35,7 +35,7 @@ async function waiting(count: number): Promise<void> {
   await until(`${count} reads wait`, async () => (await cluster.metric(follower, 'confman_read_waiters')) === count);
 }
 
-/** Resolves when the follower has heard so many more messages from its peers: time by what happens, not by the clock. */
+/** Resolves when the follower has received this many more peer messages, so that the wait does not depend on the clock. */
 async function heartbeats(count: number): Promise<void> {
   const name = 'confman_peer_messages_received_total';
   const goal = (await cluster.metric(follower, name)) + count;
@@ -49,14 +49,14 @@ async function heldWrite(key: string): Promise<{ readonly old: RawAnswer; readon
   return { old, put: await cluster.put(leader, NAMESPACE, key, 'new') };
 }
 
-test('puts no question to the leader for reads that wait, and serves all of them at once when it applies', async () => {
+test('sends no request to the leader for reads that wait, and serves all of them at once when it applies', async () => {
   const { put } = await heldWrite('many');
   const rounds = 'confman_raft_read_rounds_total';
   const earlier = await cluster.metric(follower, rounds);
   const headers = { 'x-confman-min-version': put.token, 'x-confman-max-wait': '30s' };
   const reads = Array.from({ length: WAITERS }, async () => cluster.get(follower, NAMESPACE, 'many', headers));
   await waiting(WAITERS);
-  // Whatever question is under way now is the last: the leader has committed what all of them wait for.
+  // Any request that is in flight now is the last: the leader has committed what all of them wait for.
   await until('the leader has answered', async () => (await cluster.metric(follower, 'confman_raft_reads_pending')) === 0);
   await heartbeats(5);
   const before = await cluster.metric(follower, rounds);
@@ -70,7 +70,7 @@ test('puts no question to the leader for reads that wait, and serves all of them
   await waiting(0);
 });
 
-test('lets go of reads whose clients have left', async () => {
+test('releases reads whose clients have disconnected', async () => {
   const { put } = await heldWrite('gone');
   const leaving = Array.from({ length: 40 }, () => new AbortController());
   const kinds = [
@@ -87,17 +87,17 @@ test('lets go of reads whose clients have left', async () => {
   for (const client of leaving) client.abort();
   expect(new Set(await Promise.all(reads))).toEqual(new Set(['left']));
   await waiting(0);
-  // It still holds, and still serves who is content with what it has.
+  // Applying is still paused, and the node still serves reads that accept its current state.
   expect((await cluster.get(follower, NAMESPACE, 'gone')).json['value']).toBe('old');
 });
 
-/** Of the process, as the kernel counts it. */
+/** Resident memory of the process, as the kernel counts it. */
 function residentMb({ pid }: NodeProcess): number {
   const kilobytes = /VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];
   return Number(kilobytes) / 1024;
 }
 
-/** A connection that has sent a request, and whose answer nobody reads when `paused`. */
+/** A connection that has sent a request, and whose response nobody reads when `paused`. */
 async function open(node: NodeProcess, path: string, paused: boolean): Promise<Socket> {
   const { hostname, port } = new URL(node.url);
   const socket = connect(Number(port), hostname);
@@ -140,7 +140,7 @@ test('memory does not grow with what clients do not read, and little with how ma
   }
 });
 
-test('ends reads that wait when the node stops, each with an answer', async () => {
+test('ends reads that wait when the node stops, each with a response', async () => {
   const { put } = await heldWrite('stop');
   const headers = { 'x-confman-min-version': put.token, 'x-confman-max-wait': '30s' };
   const reads = Array.from({ length: 10 }, async () => cluster.get(follower, NAMESPACE, 'stop', headers));

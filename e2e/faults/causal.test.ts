@@ -78,7 +78,7 @@ test('puts a chain of writes over three groups and gateways in its order, the sa
   const chain: string[] = [];
   let clock: string | null = null;
   for (let at = 0; at < 45; at += 1) {
-    // Each place meets each gateway, and the clocks are swapped on the way.
+    // Each group is written through each gateway, and the clocks are swapped on the way.
     if (at === 20) {
       await cluster.lab(cluster.node('n1'), { clockOffsetMs: -5_000 });
       await cluster.lab(cluster.node('n3'), { clockOffsetMs: 5_000 });
@@ -98,7 +98,7 @@ test('puts a chain of writes over three groups and gateways in its order, the sa
 test('does not follow a node whose clock is an hour ahead', async () => {
   const [n1, n2, n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
   for (const node of cluster.nodes) await cluster.lab(node, { clockOffsetMs: 0 });
-  // A log takes over what its own leader stamps: this one leads nothing.
+  // A log adopts the timestamps of its own leader, so this node must not lead a group.
   for (const { group } of PLACES) await lead(group, 'n1');
   const ignored = await cluster.metric(n1, 'confman_clock_ignored_total');
   await cluster.lab(n3, { clockOffsetMs: 3_600_000 });

@@ -1,4 +1,4 @@
-/** The judge of seeded runs: one honest run in small, and one mistake in it for every rule. */
+/** Tests the checker of seeded runs with one small valid run, and one violation of every rule. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -17,7 +17,7 @@ const put = (value: string, call: number, token: string | null, rest: Record<str
 const read = (call: number, answer: Record<string, unknown>, rest: Record<string, unknown> = {}): RecordedOperation =>
   operation({ op: 'read', mode: 'linearizable', call, answer: { at: call + 1, ...answer }, ...rest });
 
-/** v1, then v2 and w in one batch, a deletion, and one write that nobody knows of and that took place. */
+/** v1, then v2 and w in one batch, a deletion, and one write with an unknown outcome that took effect. */
 function honest(): Evidence {
   return {
     operations: [
@@ -99,7 +99,7 @@ const also = (evidence: Evidence, ...records: readonly RecordedOperation[]): Evi
   operations: [...evidence.operations, ...records],
 });
 
-test('finds nothing in an honest run', () => {
+test('finds nothing in a valid run', () => {
   expect(checkEvidence(honest())).toEqual([]);
 });
 

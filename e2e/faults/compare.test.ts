@@ -18,7 +18,7 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-/** What no checksum of a value or a page notices: another author of what is already written. */
+/** Changes the author of stored data, which no checksum of a value or a page detects. */
 function alter(node: NodeProcess): void {
   const dir = join(node.spec.data, 'state');
   const [pointer = ''] = readFileSync(join(dir, 'state-default.json'), 'utf8').split('\n');

@@ -48,7 +48,7 @@ describe('the npm client of Consul', () => {
     let value = 0;
     const write = async (): Promise<void> => {
       value += 1;
-      // Once, however often it has to be asked for: what was on its way to a leader that died has no known fate.
+      // Applied once however often it is retried: the outcome of a write to a leader that died is unknown.
       const headers = { 'x-confman-max-wait': '20s', 'idempotency-key': `count ${value}` };
       await until(`${value} is acknowledged`, async () => {
         const answer = await cluster.put(writer, 'followed', 'count', String(value), { headers });
@@ -72,7 +72,7 @@ describe('the npm client of Consul', () => {
           faults.push(`${each.id}: ${JSON.stringify([last, next])}`);
         seen[at]?.push(next);
       });
-      // A node that is down is asked again by the client itself.
+      // The client itself retries a node that is down.
       watch.on('error', () => undefined);
       return watch;
     });

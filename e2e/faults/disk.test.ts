@@ -11,7 +11,7 @@ import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 
 let cluster: RealCluster;
-/** Of the last write. */
+/** Token of the last write. */
 let token: string;
 
 beforeAll(async () => {
@@ -22,7 +22,7 @@ afterAll(async () => {
   await cluster?.stop();
 });
 
-/** The node refuses to be what its empty disk is not, and says so wherever somebody looks. */
+/** Expects a node with an empty disk to refuse to act as the former member, and to report that everywhere. */
 async function expectWiped(node: NodeProcess): Promise<void> {
   await until(`${node.id} knows that it was wiped`, () => node.logged('wiped-node').length > 0 && node.logged('listening').length > 0);
   const ready = await cluster.api(node, '/health/ready', { key: null });
@@ -33,7 +33,7 @@ async function expectWiped(node: NodeProcess): Promise<void> {
   expect(node.runs).toBe(true);
 }
 
-/** As an operator repairs it: with an empty disk the node takes its own place as a new member. */
+/** As an operator repairs it: with an empty disk the node replaces itself as a new member. */
 async function replaceDisk(by: NodeProcess, node: NodeProcess): Promise<void> {
   await node.kill();
   await node.wipe();
@@ -115,7 +115,7 @@ test('forms no new cluster when two of three disks are wiped while the third is 
     await node.wipe();
     node.start();
   }
-  // The two are there and empty, and wait for the third.
+  // The two wiped nodes are running, and wait for the third.
   await until('the first waits', () => a.logged('forming-waits').some((line) => line['for'] === survivor.id));
   survivor.start();
   for (const node of [a, b]) await expectWiped(node);

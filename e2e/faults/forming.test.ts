@@ -1,4 +1,4 @@
-/** Clusters that come to life: nodes in any order, with lists that differ, and ended in the middle. */
+/** Cluster formation: nodes start in any order, have different member lists, or are killed midway. */
 import { once } from 'node:events';
 import { existsSync, readdirSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
@@ -19,7 +19,7 @@ afterEach(async () => {
   cluster = null;
 });
 
-/** One cluster, that every node serves and that the admin key opens everywhere at once. */
+/** Expects all nodes to serve the same cluster, and to accept the admin key at once. */
 async function expectOneCluster(formed: RealCluster): Promise<void> {
   await formed.ready();
   const sessions = await Promise.all(formed.nodes.map(async (node) => formed.api(node, '/session')));
@@ -35,7 +35,7 @@ async function expectOneCluster(formed: RealCluster): Promise<void> {
   await expectEqualContents(formed.nodes);
 }
 
-/** The disk of another cluster under the name and address of a member, with the right secret: it is let in nowhere, and lets nobody in. */
+/** The disk of another cluster under the name and address of a member, with the right secret: it and the members refuse each other. */
 async function expectStrangerRefused(formed: RealCluster, node: NodeProcess): Promise<void> {
   const others = formed.others(node);
   const own = `${node.id}=${node.spec.peer}`;

@@ -8,7 +8,7 @@ import { until } from '../../testing/harness/until.ts';
 
 const EXIT_REMOVED = 6;
 const EVERYWHERE = ['orders', 'payments', 'stock'];
-/** Each keeps the namespace of its own name. */
+/** Each group stores the namespace of the same name. */
 const CHOSEN = { trio: ['n1', 'n2', 'n3'], pair: ['n1', 'n4'], single: ['n3'] } as const;
 type Chosen = keyof typeof CHOSEN;
 
@@ -37,7 +37,7 @@ async function expectWhole(seenBy: NodeProcess, voters: readonly string[]): Prom
   });
 }
 
-/** As an administrator does it: again, while there is no leader. */
+/** Retries a change while there is no leader, as an administrator would. */
 async function changed(what: string, change: () => Promise<RawAnswer>): Promise<void> {
   await until(what, async () => {
     const { status, text } = await change();
@@ -105,7 +105,7 @@ describe('with groups on chosen nodes, a cluster', () => {
     expect([replaced.status, replaced.code]).toEqual([409, 'quorum-at-risk']);
     expect(await cluster.voters(node('n1'))).toEqual(['n1', 'n2', 'n3', 'n4']);
     await expectRead('single', 'kept', node('n4'));
-    // What it had left before that was found out, it takes part in again.
+    // The node rejoins the groups that it had left before the refusal.
     await votersAre('trio', CHOSEN.trio, node('n1'));
   });
 
@@ -123,7 +123,7 @@ describe('with groups on chosen nodes, a cluster', () => {
     expect(await cluster.voters(node('n1'))).toEqual(['n1', 'n2', 'n3', 'n4']);
   });
 
-  test('lets a node go from all groups, also from one of two that the asked node has no replica of, and goes on writing there', async () => {
+  test('removes a node from all groups, even from a group of two that the contacted node has no replica of, which still takes writes', async () => {
     await write('pair', 'before', node('n2'));
     await changed('n4 is removed', async () => cluster.removeMember(node('n2'), 'n4'));
     expect(await node('n4').ended()).toEqual({ code: EXIT_REMOVED, signal: null });

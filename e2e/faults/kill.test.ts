@@ -20,7 +20,7 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-/** The next faults strike after a number of acknowledgements that the seed says, so at no special moment of the node. */
+/** Waits for more acknowledgements. The seed decides how many, so that the next fault strikes at an arbitrary moment. */
 async function moreWritten(load: Load, count: number): Promise<void> {
   const goal = load.acknowledged + count;
   await until(`${goal} writes are acknowledged`, () => load.acknowledged >= goal);
@@ -32,7 +32,7 @@ async function expectDegraded(dead: NodeProcess): Promise<void> {
     const { verdict, reasons, canLose } = await until(`${node.id} misses ${dead.id}`, async () => {
       const { cluster: seen } = await cluster.status(node);
       const missed = seen.reasons.some((reason) => reason.code === 'node-unreachable' && reason.node === dead.id);
-      // While there is no leader, that is what it says first.
+      // Without a leader, the status reports that first.
       return missed && seen.verdict !== 'unavailable' ? seen : null;
     });
     expect([verdict, canLose, reasons.map(({ code }) => code)]).toEqual([

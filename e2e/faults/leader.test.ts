@@ -1,4 +1,4 @@
-/** Leaders that stop, are cut off, lose their majority, or are told to go. */
+/** Leaders that stop, are cut off, lose their majority, or are shut down. */
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import type { Entry } from '../../lib/contract/model.ts';
@@ -9,13 +9,13 @@ import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 
 const LINEARIZABLE = { 'x-confman-consistency': 'linearizable', 'x-confman-max-wait': '3s' };
-/** Where an answer has to come. */
+/** For requests that must get a response. */
 const PATIENT = { ...LINEARIZABLE, 'x-confman-max-wait': '20s' };
 
 let cluster: RealCluster;
 /** The one that leads when a test begins. */
 let old: NodeProcess;
-/** Of one test. */
+/** Each test has its own. */
 let namespace = '';
 let tests = 0;
 
@@ -32,7 +32,7 @@ afterAll(async () => {
   await releaseCluster(cluster);
 });
 
-/** Of the others, once they have agreed on one that is not `old`. */
+/** Waits until the other nodes agree on a leader that is not `old`, and returns it. */
 async function successor(): Promise<NodeProcess> {
   return until('the others follow another leader', async () => {
     const leader = await cluster.leader(cluster.others(old));
@@ -47,12 +47,12 @@ async function written(node: NodeProcess, key: string, value: string): Promise<s
   });
 }
 
-test('shows nothing old as new when it was stopped and comes back', async () => {
+test('serves no stale value as current after it was paused', async () => {
   await written(old, 'k', 'first');
   old.pause();
   const leader = await successor();
   const token = await written(leader, 'k', 'second');
-  // These lie in its sockets while it sleeps, and are the first thing that it sees.
+  // These requests wait in its sockets during the pause, so it handles them first.
   const asked = Array.from({ length: 20 }, async () => cluster.get(old, namespace, 'k', LINEARIZABLE));
   const write = cluster.put(old, namespace, 'by-old', 'v', { headers: { 'x-confman-max-wait': '3s', 'idempotency-key': 'by-old' } });
   old.resume();
@@ -112,7 +112,7 @@ test('goes on reading and stops writing when the majority is lost', async () => 
   await expectEqualContents(cluster.nodes);
 });
 
-test('lets the majority go on and says nothing untrue on the side of the minority when links are cut', async () => {
+test('lets the majority continue, and gives no wrong response in the minority, when links are cut', async () => {
   await written(old, 'k', 'first');
   await cluster.lab(old, { dropPeers: cluster.others(old).map(({ id }) => id) });
   const cut = cluster.put(old, namespace, 'cut', 'v', { headers: { 'idempotency-key': 'cut', 'x-confman-max-wait': '3s' } });
@@ -144,7 +144,7 @@ test('hands leadership over and ends cleanly when it is told to stop', async () 
   const token = await written(old, 'k', 'v');
   expect(await old.terminate()).toEqual({ code: 0, signal: null });
   expect(old.logged('stopped')).toHaveLength(1);
-  // It had stepped down for somebody else before it went.
+  // It handed over leadership before it exited.
   expect(old.logged('role-changed').at(-1)?.['role']).toBe('follower');
   const leader = await successor();
   expect((await cluster.get(leader, namespace, 'k', { ...PATIENT, 'x-confman-min-version': token })).json['value']).toBe('v');

@@ -13,7 +13,7 @@ const EXIT_REMOVED = 6;
 
 let cluster: RealCluster | null = null;
 
-/** Most characters that are shown of what a node has said, when a test has failed. */
+/** Most characters of a node's output that are shown when a test fails. */
 const SHOWN_MAX = 6_000;
 
 beforeEach(() => {
@@ -26,7 +26,7 @@ afterEach(async () => {
   await cluster?.stop();
 });
 
-/** As an administrator does it: again, when a leader was just elected or its answer was lost. */
+/** Retries a change, as an administrator would, if a leader was just elected or the response was lost. */
 async function ask(what: string, change: () => Promise<{ readonly status: number; readonly text: string }>): Promise<void> {
   await until(what, async () => {
     const { status, text } = await change();
@@ -36,7 +36,7 @@ async function ask(what: string, change: () => Promise<{ readonly status: number
   });
 }
 
-/** What it says once there is a leader to decide. */
+/** Returns the response to a change once there is a leader to decide on it. */
 async function answered(what: string, change: () => Promise<RawAnswer>): Promise<RawAnswer> {
   return until(what, async () => {
     const answer = await change();
@@ -48,7 +48,7 @@ async function expectVoters(real: RealCluster, seenBy: NodeProcess, names: reado
   await until(`the voters are ${names.join(', ')}`, async () => (await real.voters(seenBy)).join() === names.toSorted().join());
 }
 
-/** It stops by itself and says why, and does not run again on its data. */
+/** Expects the node to exit with the reason, and to refuse to start on its data again. */
 async function expectRemoved(node: NodeProcess): Promise<void> {
   const why = new RegExp(`${node.id} was removed from the cluster`);
   expect(await node.ended()).toEqual({ code: EXIT_REMOVED, signal: null });
@@ -99,7 +99,7 @@ test('grows from one node to three and shrinks to one while clients write, and l
   await real.ready();
   await until('one may be lost', async () => (await real.status(n3)).cluster.canLose === 1);
 
-  // One that is cut off hears of its removal when it can be reached again.
+  // A node that is cut off learns of its removal when it is reachable again.
   const leader = await real.leader();
   const [cut, last] = real.others(leader) as [NodeProcess, NodeProcess];
   await real.lab(cut, { dropPeers: [leader.id, last.id] });
@@ -108,7 +108,7 @@ test('grows from one node to three and shrinks to one while clients write, and l
   await real.lab(cut, { dropPeers: [] });
   await expectRemoved(cut);
 
-  // Asked of another node: the one that goes may be gone before it can answer.
+  // The request goes to another node, because the removed one may exit before it responds.
   await ask('the leader is removed', async () => real.removeMember(last, leader.id));
   await expectRemoved(leader);
   await expectVoters(real, last, [last.id]);
@@ -135,7 +135,7 @@ test('replaces a killed and wiped node in one change, and lets its old disk neve
   await lost.wipe();
   const risky = await answered('the other one is needed', async () => real.removeMember(leader, other.id));
   expect([risky.status, risky.code]).toEqual([409, 'quorum-at-risk']);
-  // Started as ever: it may not come back under the old identity, until it is replaced. Then it comes by itself.
+  // Started with its usual flags, it may not return under the old identity. Once it is replaced, it joins by itself.
   lost.start();
   await until('it is refused', () => lost.logged('wiped-node').length > 0);
   await ask('it is replaced', async () => real.addMember(leader, lost, lost.id));
@@ -150,7 +150,7 @@ test('replaces a killed and wiped node in one change, and lets its old disk neve
   lost.start();
   await expectRemoved(lost);
 
-  // The one that was given its place is lost with the second disk: it is given up.
+  // The replacement is lost with the second disk, and is abandoned.
   await ask('the lost one is removed', async () => real.removeMember(leader, lost.id));
   await load.end();
   await expectAllWritten(real, load, [leader, other]);

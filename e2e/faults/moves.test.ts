@@ -79,7 +79,7 @@ test('takes a namespace to another group and back under load, and loses nothing 
     for (const row of page['items'] as { revision: number; value: string }[]) history.set(row.revision, row.value);
     cursor = page['nextCursor'] as string | null;
   }
-  // The history keeps 100 revisions; of those, every write that was acknowledged is where it was said to be.
+  // The history keeps 100 revisions; of those, every write that was acknowledged is where its response put it.
   let checked = 0;
   for (const one of written) {
     const [revision, value] = one.split(':') as [string, string];

@@ -1,4 +1,7 @@
-/** Links between nodes that are cut in one direction, or for one pair, or slow: through proxies before the peer ports. Then clocks that jump, and what a day more makes old. */
+/**
+ * Links between nodes that are cut in one direction, or for one pair, or slow: through proxies before the peer ports. Then clocks that
+ * jump, and what expires a day later.
+ */
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../lib/contract/api-paths.ts';
 import { expectEqualContents } from '../cluster/convergence.ts';
@@ -10,7 +13,7 @@ import { until } from '../../testing/harness/until.ts';
 
 const LINEARIZABLE = { 'x-confman-consistency': 'linearizable', 'x-confman-max-wait': '20s' };
 const DAY_MS = 86_400_000;
-/** Retention is looked at once a minute, and this machine may be busy. */
+/** Retention is checked once a minute, and this machine may be busy. */
 const RETENTION_MS_MAX = 150_000;
 const RECEIVED = 'confman_peer_messages_received_total';
 
@@ -53,7 +56,7 @@ function cutOff(node: NodeProcess): void {
   }
 }
 
-/** Time by what happens: a node has heard so much more from the others. */
+/** Lets time pass without a clock: waits until the node has received `count` more messages. */
 async function heardMore(node: NodeProcess, count: number): Promise<void> {
   const goal = (await cluster.metric(node, RECEIVED)) + count;
   await until(`${node.id} hears ${count} more messages`, async () => (await cluster.metric(node, RECEIVED)) >= goal);
@@ -76,7 +79,7 @@ test('needs no election when two followers do not reach each other', async () =>
   }
 });
 
-test('goes on when the leader loses one follower, which disturbs nobody and reads nothing old as new', async () => {
+test('goes on when the leader loses one follower, which disturbs nobody and serves no stale value as current', async () => {
   const old = await acknowledged(leader, 'k', 'old');
   await until('the follower has it', async () => (await cluster.get(a, namespace, 'k', { 'x-confman-min-version': old })).status === 200);
   const before = await term(leader);
@@ -99,7 +102,7 @@ test('goes on when the leader loses one follower, which disturbs nobody and read
 
 test('deposes a leader that hears nobody, and gets nothing old from it', async () => {
   await acknowledged(leader, 'k', 'old');
-  // The others hear its heartbeats and would follow it for ever; it has to notice by itself that no answer comes.
+  // The others hear its heartbeats and would follow it for ever; it has to notice by itself that no response comes.
   for (const other of [a, b]) cluster.network.cut(other.id, leader.id);
   const successor = await until('the others follow another', async () => {
     const found = await cluster.leader([a, b]);
@@ -112,12 +115,12 @@ test('deposes a leader that hears nobody, and gets nothing old from it', async (
   expect((await cluster.get(leader, namespace, 'k', LINEARIZABLE)).json['value']).toBe('new');
 });
 
-test('shows what was acknowledged last, whoever is asked right after the leader died', async () => {
+test('shows the last acknowledged write at every node right after the leader died', async () => {
   for (let round = 0; round < 2; round += 1) {
     const old = await cluster.leader();
     await acknowledged(old, 'k', `round ${round}`);
     await old.kill();
-    // Asked before there is a new leader: the first answers come from one that has just been elected.
+    // The reads are sent before there is a new leader, so the first responses come from one that has just been elected.
     const asked = cluster
       .others(old)
       .flatMap((node) => Array.from({ length: 10 }, async () => cluster.get(node, namespace, 'k', LINEARIZABLE)));
@@ -129,7 +132,7 @@ test('shows what was acknowledged last, whoever is asked right after the leader 
   }
 });
 
-test('reads nothing old through a follower whose messages are late, each of the two connections by another time', async () => {
+test('reads nothing stale through a follower whose two connections have different delays', async () => {
   for (const other of [leader, b]) {
     cluster.network.delay(other.id, a.id, 0, 150);
     cluster.network.delay(a.id, other.id, 0, 150);
@@ -143,7 +146,7 @@ test('reads nothing old through a follower whose messages are late, each of the 
   }
 });
 
-test('puts a copy of the state over a log that had gone its own way', async () => {
+test('installs a snapshot over a log that has diverged', async () => {
   await acknowledged(leader, 'k', 'common');
   cutOff(leader);
   // These reach its own disk and no other.
@@ -192,7 +195,7 @@ test('changes nothing but the time shown when clocks jump', async () => {
         );
   }
   for (const node of cluster.nodes) await cluster.lab(node, { clockOffsetMs: 0 });
-  // Stamps do not go back with the clock: what was an hour ahead is still to be seen.
+  // Timestamps do not go back with the clock: what was an hour ahead is still to be seen.
   await until('the status says so', async () => (await cluster.status(a)).cluster.reasons.some(({ code }) => code === 'clock-ahead'));
   await expectEqualContents(cluster.nodes);
 });

@@ -12,7 +12,7 @@ import { until } from '../../testing/harness/until.ts';
 const NAMESPACE = 'mishaps';
 
 let cluster: RealCluster;
-/** Of the last write before the mishaps. */
+/** Token of the last write before the mishaps. */
 let token: string;
 
 beforeAll(async () => {

@@ -1,4 +1,4 @@
-/** Every protection of a policy holds on every way in, however the path of the entry is split into namespace and key. */
+/** Every protection of a policy holds at every entry point, however the path of the entry is split into namespace and key. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -9,9 +9,9 @@ import type { NodeProcess } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
 import { until } from '../../testing/harness/until.ts';
 
-/** Too large for the schema. It is the first revision of `db/pin`, and what each way tries to write. */
+/** Too large for the schema. It is the first revision of `db/pin`, and what each entry point tries to write. */
 const PIN = '7654321';
-/** More keys than a protected namespace lets go at once. */
+/** More keys than a protected namespace allows to delete at once. */
 const OTHERS = Array.from({ length: 11 }, (_, at) => `n${at}`);
 
 const PROTECTIONS = {

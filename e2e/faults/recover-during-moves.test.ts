@@ -1,6 +1,6 @@
 /**
- * Recoveries from a disk that lacks one side of a move. The survivor has received three moves and applied none, so cutting its logs gives
- * every step at which it could have been cut off.
+ * Recoveries from a disk that lacks one side of a move. The survivor has received three moves and applied none, so truncating its logs
+ * gives every step at which it could have been cut off.
  */
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -45,7 +45,7 @@ async function read(cluster: RealCluster, by: NodeProcess, namespace: string, mi
   return cluster.get(by, namespace, 'before', { 'x-confman-min-version': min, 'x-confman-max-wait': '20s' });
 }
 
-/** Events of the group that is no more. */
+/** Returns the audit events of the deleted group. */
 async function auditOfEnded(cluster: RealCluster, by: NodeProcess): Promise<readonly string[]> {
   const { status, json, text } = await cluster.api(by, '/audit?namespace=gone&limit=100&consistency=linearizable');
   expect([status, text]).toEqual([200, text]);

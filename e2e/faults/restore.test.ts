@@ -118,7 +118,7 @@ describe('a restored cluster', () => {
     }
     const refused = await read(restored, 'before', lost.token);
     expect([refused.status, refused.code]).toEqual([409, 'version-lost-in-restore']);
-    // Without its history it is told by its term, as soon as there is an entry at its index.
+    // Without its history it is recognised by its term, as soon as there is an entry at its index.
     await until('the log is as long as it was', async () => {
       const { status, index } = await restored.put(one(restored), 'drill', 'filler', 'x');
       return status < 300 && index > lost.index;
@@ -194,7 +194,7 @@ test('a restored cluster becomes three nodes again, each of which knows what was
   await expectEqualContents(restored.nodes);
 });
 
-describe('a backup that is no good', () => {
+describe('an invalid backup', () => {
   const bytes = (): Buffer => readFileSync(file);
   const flipped = (at: number): Buffer => {
     const copy = bytes();
@@ -233,7 +233,7 @@ describe('a backup that is no good', () => {
 });
 
 describe('a survivor of a lost majority', () => {
-  test('goes on alone with everything that its disk holds, when told so twice', async () => {
+  test('goes on alone with everything that its disk holds, after a confirmation', async () => {
     const survivor = await source.leader();
     const last = await source.put(survivor, 'drill', 'last', 'acknowledged');
     const { data } = survivor.spec;

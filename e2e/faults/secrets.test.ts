@@ -15,7 +15,7 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-/** Bytes at a port that it makes nothing of. */
+/** Sends bytes that the port cannot parse. */
 async function shout(address: string, bytes: string): Promise<void> {
   const [host = '', port = ''] = address.split(':');
   await new Promise<void>((resolve) => {
@@ -25,7 +25,7 @@ async function shout(address: string, bytes: string): Promise<void> {
   });
 }
 
-test('logs no key, no cookie, no secret of the cluster and no value, at the most talkative level and while things fail', async () => {
+test('logs no key, no cookie, no secret of the cluster and no value, at the most verbose level and while things fail', async () => {
   const [first, second, third] = cluster.nodes as [RealCluster['nodes'][0], RealCluster['nodes'][0], RealCluster['nodes'][0]];
   const said = new Map(cluster.nodes.map((node) => [node.id, '']));
   const value = `value-${randomBytes(12).toString('hex')}`;

@@ -1,4 +1,4 @@
-/** A few of the runs that `npm run faults` makes: clients of all kinds, a nemesis, and judgement of everything they saw. */
+/** A few of the runs that `npm run faults` makes: clients of all kinds, a nemesis, and a check of everything they saw. */
 import { expect, test } from 'vitest';
 import type { FaultKind } from '../nemesis/profile.ts';
 import { formatRun } from '../nemesis/report.ts';

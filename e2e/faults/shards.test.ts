@@ -1,4 +1,4 @@
-/** Eight groups on three real processes: answers over all of them, moves under load, and kills while they run. */
+/** Eight groups on three real processes: reads across all of them, moves under load, and kills while they run. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { namespacePath } from '../../lib/contract/api-paths.ts';
 import { formatToken, mergeTokens, parseToken } from '../../lib/contract/token.ts';
@@ -13,9 +13,9 @@ const GROUPS = ['g1', 'g2', 'g3', 'g4', 'g5', 'g6', 'g7'];
 const NAMESPACES = Array.from({ length: 60 }, (_, at) => `team${at % 6}/service${String(at).padStart(2, '0')}`);
 
 let cluster: RealCluster;
-/** Of everything that was written. */
+/** Token that covers every write. */
 let token = '0:0';
-/** From before anything had moved. */
+/** Token from before the first move. */
 let early: RawAnswer;
 
 const node = (at: number): NodeProcess => cluster.nodes[at] as NodeProcess;
@@ -142,7 +142,7 @@ describe('moves under load', () => {
         if (answer.status >= 300) throw new Error(answer.text);
         return true;
       });
-      // The first move runs undisturbed; then whoever leads `default`, and with it drives; then another one.
+      // The first move runs undisturbed. Then the leader of `default`, which drives moves, is killed, and then another node.
       const leader = await cluster.leader(cluster.nodes);
       const victim = round === 0 ? null : round % 2 === 1 ? leader : (cluster.others(leader)[0] ?? null);
       if (victim !== null) {

@@ -36,14 +36,14 @@ async function writeMuch(node: NodeProcess, round: string): Promise<RawAnswer> {
   return last as RawAnswer;
 }
 
-/** The log is kept for a follower that was heard of lately. */
+/** Waits until the leader gives up on the follower. It retains the log for one that has responded recently. */
 async function givenUp(leader: NodeProcess, follower: NodeProcess): Promise<void> {
   await until('the leader no longer reaches the follower', async () => {
     return (await cluster.status(leader)).nodes.some(({ id, state }) => id === follower.id && state === 'unreachable');
   });
 }
 
-/** The log is cut after a checkpoint, and a checkpoint is made after writes. */
+/** The log is compacted after a checkpoint, and a checkpoint is made after writes. */
 async function behindTheLog(leader: NodeProcess, index: number): Promise<void> {
   await until('the log of the leader begins after what the follower has', async () => {
     await cluster.put(leader, NAMESPACE, 'later', 'v');
@@ -52,7 +52,7 @@ async function behindTheLog(leader: NodeProcess, index: number): Promise<void> {
   });
 }
 
-test('installs a copy in a follower that was away for too long, and lets waiting reads see it', async () => {
+test('installs a snapshot in a follower that was away for too long, and lets waiting reads see it', async () => {
   const leader = await cluster.leader();
   const follower = cluster.others(leader)[0] as NodeProcess;
   const early = await cluster.put(leader, NAMESPACE, 'early', 'v');
@@ -72,7 +72,7 @@ test('installs a copy in a follower that was away for too long, and lets waiting
   expect([read.status, String(read.json['value']).slice(0, 10)]).toEqual([200, `first ${BATCHES - 1} 1`.padEnd(10, ' ').slice(0, 10)]);
   expect(await cluster.metric(follower, 'confman_raft_snapshots_installed_total')).toBeGreaterThan(0);
   expect(await cluster.metric(leader, 'confman_raft_snapshots_sent_total')).toBeGreaterThan(0);
-  // Proof of old terms travels with the copy.
+  // The snapshot includes the proof of old terms.
   expect((await cluster.get(follower, NAMESPACE, 'early', { 'x-confman-min-version': early.token })).json['value']).toBe('v');
   const wrong = await cluster.get(follower, NAMESPACE, 'early', { 'x-confman-min-version': `99:${early.index}` });
   expect([wrong.status, wrong.code]).toEqual([409, 'version-of-another-history']);
@@ -87,7 +87,7 @@ test('installs a copy in a follower that was away for too long, and lets waiting
   await expectEqualContents(cluster.nodes);
 });
 
-test('installs a copy in a follower whose links were cut, and takes a kill at any time of it', async () => {
+test('installs a snapshot in a follower whose links were cut, and survives a kill at any point of it', async () => {
   const leader = await cluster.leader();
   const follower = cluster.others(leader)[0] as NodeProcess;
   await cluster.lab(follower, { dropPeers: cluster.others(follower).map(({ id }) => id) });

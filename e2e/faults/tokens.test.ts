@@ -1,4 +1,4 @@
-/** Every answer to a demanded version (docs/reference/consistency.md), by HTTP and on every node. */
+/** Every response to a minimum version (docs/reference/consistency.md), by HTTP and on every node. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
@@ -11,7 +11,7 @@ const PATH = entryPath('tokens', 'k');
 const NODES = ['n1', 'n2', 'n3'] as const;
 
 let cluster: RealCluster;
-/** Of the write that every test looks at. */
+/** Belongs to the write that every test reads. */
 let put: RawAnswer;
 let history: string;
 let term: bigint;
@@ -36,7 +36,7 @@ async function read(
   });
 }
 
-/** As a GET, so a HEAD: the same status and headers, without a body. */
+/** Expects HEAD to return the same status and headers as GET, without a body. */
 async function expectSameHead(node: NodeProcess, min: string, status: number): Promise<void> {
   const head = await cluster.api(node, PATH, { method: 'HEAD', headers: { 'x-confman-min-version': min, 'x-confman-max-wait': '300ms' } });
   expect([head.status, head.text, head.token.startsWith(`${history}/`)]).toEqual([status, '', true]);
@@ -106,7 +106,7 @@ describe.each(NODES)('on %s', (id) => {
       const full = await read(node(), `${history}/${term}:${index}`, { 'x-confman-max-wait': '30s' });
       expect([full.status, full.code]).toEqual([409, 'version-from-the-future']);
       const group = { required: `${term}:${index}`, reason: expect.stringContaining('committed no further') as unknown };
-      // What it says depends on the leader, which a busy machine may let it hear too late.
+      // The response depends on the leader, whose message may arrive too late on a busy machine.
       await until('the leader was heard in time', async () => {
         const bare = await read(node(), `${term}:${index}`, { 'x-confman-max-wait': '1500ms' });
         expect([bare.status, bare.code, bare.headers['retry-after']]).toEqual([503, 'version-not-reached', '1']);
@@ -129,7 +129,7 @@ describe.each(NODES)('on %s', (id) => {
     expect([future.status, future.code]).toEqual([409, 'version-from-the-future']);
   });
 
-  test('says 304 and 404 by the state that was asked for', async () => {
+  test('decides on 304 and 404 by the requested state', async () => {
     const headers = { 'x-confman-min-version': put.token, 'x-confman-max-wait': '20s' };
     const same = await cluster.api(node(), PATH, { headers: { ...headers, 'if-none-match': `"${put.version}"` } });
     expect([same.status, same.text, same.token.startsWith(`${history}/`)]).toEqual([304, '', true]);

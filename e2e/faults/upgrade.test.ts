@@ -124,7 +124,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
     try {
       for (const node of cluster.nodes) {
         await moreWritten(load, 25);
-        // A member of the old program is there still: nobody may propose what it would not understand.
+        // A member still runs the old program, so nobody may propose what it would not understand.
         expect(await raisings(node)).not.toContain(`to level ${NEXT}`);
         expect((await node.terminate()).code).toBe(0);
         if (node === last) await cp(node.spec.data, aside(node), { recursive: true });
@@ -147,7 +147,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
     } finally {
       await load.end();
     }
-    // Once; to levels of before it may have risen earlier, as soon as it had formed.
+    // This level is reached once. Lower levels may have been reached earlier, right after the cluster formed.
     expect((await raisings(last)).filter((message) => message === `to level ${NEXT}`)).toHaveLength(1);
     await until('every node shows its new version', async () =>
       (await cluster.status(last)).nodes.every(({ version }) => version === next.version),

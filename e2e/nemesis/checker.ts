@@ -1,4 +1,4 @@
-/** Judges the evidence of a run. The functions are pure, so that tests can show how each rule fails (`e2e/faults/checker.test.ts`). */
+/** Checks the evidence of a run. The functions are pure, so that tests can show how each rule fails (`e2e/faults/checker.test.ts`). */
 import { checkLinearizable } from '../../testing/history/linearizability.ts';
 import { linearizablePart } from '../../testing/history/linearizable-part.ts';
 import { KEY_VALUE } from '../../testing/history/models/key-value.ts';
@@ -69,7 +69,7 @@ function versionOf(token: string): string {
 
 const notOnce = (text: string): Finding => ({ rule: 'exactly-once', text });
 
-/** Finds the place of each value and each deletion, and checks that the histories are consistent in themselves. */
+/** Finds the key and version of each value and each deletion, and checks that the histories are consistent in themselves. */
 function* placed(histories: Evidence['histories'], values: Map<string, string>, deletions: Set<string>): Iterable<Finding> {
   for (const [key, revisions] of histories) {
     for (const [at, { revision, version, value }] of revisions.entries()) {

@@ -13,7 +13,7 @@ const EXIT_REMOVED = 6;
 /** Time limit for a change. It is long, because some faults last until the cluster is healed. */
 const CHANGE_MS_MAX = 120_000;
 
-/** Sends a request to the other nodes in turn until the status of an answer is in `done`. */
+/** Sends a request to the other nodes in turn until the status of a response is in `done`. */
 async function insist(
   cluster: RealCluster,
   node: NodeProcess,
@@ -46,7 +46,7 @@ export async function add(cluster: RealCluster, node: NodeProcess, replaces?: st
 
 /**
  * Removes a running node, and waits until its process has ended by itself. A status of 404 means that it was already removed, but the
- * answer was lost.
+ * response was lost.
  */
 export async function remove(cluster: RealCluster, node: NodeProcess): Promise<void> {
   await insist(cluster, node, `${node.id} is removed`, { path: `/cluster/members/${node.id}`, method: 'DELETE' }, [200, 404]);

@@ -1,4 +1,4 @@
-/** Records all requests and answers of the clients in a run, so that they can be judged afterwards. */
+/** Records all requests and responses of the clients in a run, so that they can be checked afterwards. */
 import type { RecordedOperation } from '../../testing/history/record.ts';
 
 /** An event that a consumer has received. It contains the changes of one applied command. */
@@ -36,7 +36,7 @@ export class Recorder {
   /** Values of each batch, by its name. Either all of them were written, or none. */
   readonly batches = new Map<string, readonly { readonly key: string; readonly value: string }[]>();
   readonly watched: Watched[] = [];
-  /** Answers that no fault can explain. */
+  /** Responses that no fault can explain. */
   readonly unexpected: string[] = [];
   readonly #counts = new Map<string, number>();
   readonly #startMs = performance.now();

@@ -1,4 +1,4 @@
-/** Shows that the judgement of runs works: it must find every deliberate mistake. */
+/** Shows that the checks of a run work: they must find every deliberate mistake. */
 import { buildMutant } from './build-mutant.ts';
 import { PROCESS_MUTANTS, type ProcessMutant } from './mutants.ts';
 import { runSeed } from './run.ts';

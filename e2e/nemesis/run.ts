@@ -1,5 +1,5 @@
 /**
- * A seeded run. It starts a cluster of real processes and clients of all kinds, causes faults, heals the cluster, and judges the result.
+ * A seeded run. It starts a cluster of real processes and clients of all kinds, causes faults, heals the cluster, and checks the result.
  */
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -94,7 +94,7 @@ class Run {
     }
   }
 
-  /** After the cluster is healed, checks that it makes progress, ends all clients, and judges the run. */
+  /** After the cluster is healed, checks that it makes progress, ends all clients, and verifies the run. */
   async #afterwards(workload: Workload): Promise<readonly Finding[]> {
     const cluster = this.#cluster;
     const { lost } = this.#nemesis;

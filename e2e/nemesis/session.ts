@@ -1,4 +1,4 @@
-/** A client with its own session. It sends the token of each answer with its next request, and records all requests and answers. */
+/** A client with its own session. It sends the token of each response with its next request, and records all requests and responses. */
 import { entryPath, namespacePath } from '../../lib/contract/api-paths.ts';
 import { formatToken, mergeTokens, parseToken } from '../../lib/contract/token.ts';
 import type { RecordedOperation, RecordedRead, RecordedWrite } from '../../testing/history/record.ts';
@@ -22,7 +22,7 @@ export interface Write {
   readonly ifNoneMatch?: boolean | undefined;
 }
 
-/** Result of a request: an answer, a definite refusal, or unknown. */
+/** Result of a request: a response, a definite refusal, or unknown. */
 type Fate = { readonly kind: 'answer'; readonly answer: RawAnswer } | { readonly kind: 'refused' } | { readonly kind: 'unknown' };
 
 /**
@@ -148,7 +148,7 @@ export class Session {
     return fate.answer;
   }
 
-  /** Sends the same write to all nodes at once, with one idempotency key. It must happen only once, and all answers must be the same. */
+  /** Sends the same write to all nodes at once, with one idempotency key. It must happen only once, and all responses must be the same. */
   async stutter(namespace: string, key: string): Promise<void> {
     const value = this.freshValue();
     this.#serial += 1;

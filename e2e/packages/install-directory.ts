@@ -1,4 +1,4 @@
-/** A place in which packages are installed: a folder with a space in its name, and a user who is not root. */
+/** A directory in which packages are installed: a folder with a space in its name, and a user who is not root. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
@@ -77,7 +77,7 @@ export class InstallDirectory {
   readonly #commands: readonly string[];
 
   /**
-   * @param node program with which all commands in this place run
+   * @param node program with which all commands in this directory run
    * @param npm folder with another version of npm; that of this machine by default
    */
   constructor(node = process.execPath, npm?: string) {
@@ -113,8 +113,8 @@ export class InstallDirectory {
   }
 
   /**
-   * Clones the committed state of this checkout. npm builds the clone in its cache, which is beside this place from now on. There it cannot
-   * find the packages of this checkout, and no folder has a space in its name, which compilers do not support.
+   * Clones the committed state of this checkout. npm builds the clone in its cache, which is beside this directory from now on. There it
+   * cannot find the packages of this checkout, and no folder has a space in its name, which compilers do not support.
    *
    * @returns URL of the clone for npm
    */
@@ -140,7 +140,7 @@ export class InstallDirectory {
     return join(this.dir, 'packed', out.trim().split('\n').at(-1)!);
   }
 
-  /** Makes a folder read-only for everybody, even for the user of this place. */
+  /** Makes a folder read-only for everybody, even for the user of this directory. */
   freeze(path: string): void {
     execFileSync('chmod', ['-R', 'a-w', join(this.dir, path)]);
   }
@@ -190,7 +190,7 @@ export interface Up {
   stop(): Promise<number | null>;
 }
 
-/** @param program the command, in the form that somebody would type in this place */
+/** @param program the command, in the form that somebody would type in this directory */
 export async function startUp(
   place: InstallDirectory,
   program: string,

@@ -1,4 +1,4 @@
-/** Programs of other makers that tests install from conda-forge. */
+/** Third-party programs that tests install from conda-forge. */
 import { join } from 'node:path';
 import { condaForge, debian, ensureTool, type Tool } from '../../scripts/tools.mjs';
 

@@ -23,7 +23,7 @@ export class ClusterPage {
     await expect.poll(paint).toContain(' leads');
   }
 
-  /** What the picture says to those who do not see it. The drawing for this width. */
+  /** The diagram for this width. Its accessible name describes the cluster. */
   get picture(): Locator {
     return this.#page.getByRole('img', { name: /^Picture of group/ });
   }
@@ -66,7 +66,7 @@ export class ClusterPage {
     return this.#page.getByRole('list', { name: `Progress of ${node}` });
   }
 
-  /** What is open; passing notices have that role too, but are not modal. */
+  /** The open modal dialog. Toasts have the same role, but are not modal. */
   get dialog(): Locator {
     return this.#page.getByRole('dialog').and(this.#page.locator(':not([aria-modal=false])'));
   }

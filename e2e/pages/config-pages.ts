@@ -13,7 +13,7 @@ export class ConfigPages {
     return this.page.getByRole('navigation', { name: 'Namespaces' });
   }
 
-  /** The way to a namespace in the tree, which may write no more than the end of its path. */
+  /** The link to a namespace in the tree, whose text may be only the end of its path. */
   inTree(namespace: string): Locator {
     return this.tree.getByRole('link').and(this.page.getByTitle(namespace, { exact: true }));
   }
@@ -42,12 +42,12 @@ export class ConfigPages {
     return this.page.getByRole('button', { name: 'More actions' });
   }
 
-  /** What is open; passing notices have that role too, but are not modal. */
+  /** The open modal dialog. Toasts have the same role, but are not modal. */
   get dialog(): Locator {
     return this.page.getByRole('dialog').and(this.page.locator(':not([aria-modal=false])'));
   }
 
-  /** Opens what the menu of the namespace offers. */
+  /** Chooses an action in the menu of the namespace. */
   async choose(action: string): Promise<void> {
     // The page of a service, which may still be shown, has a menu of the same name.
     await this.page.getByRole('navigation', { name: 'Namespace', exact: true }).waitFor();

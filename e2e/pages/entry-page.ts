@@ -42,7 +42,7 @@ export class EntryPage {
     return this.page.getByRole('button', { name: /^Review/ });
   }
 
-  /** What is open; passing notices have that role too, but are not modal. */
+  /** The open modal dialog. Toasts have the same role, but are not modal. */
   get review(): Locator {
     return this.page.getByRole('dialog').and(this.page.locator(':not([aria-modal=false])'));
   }
@@ -80,7 +80,6 @@ export class EntryPage {
     await this.page.goto(`${origin}${paths.entry(namespace, key)}`);
   }
 
-  /** Puts another text in place of the whole value. */
   async replaceValue(value: string): Promise<void> {
     await this.editor.click();
     await this.page.keyboard.press('ControlOrMeta+a');
@@ -93,21 +92,20 @@ export class EntryPage {
     await this.save.click();
   }
 
-  /** What the review offers when it is not certain that a save went through, or certain that it did not. */
+  /** Shown when a save has failed, or its outcome is unknown. */
   get again(): Locator {
     return this.review.getByRole('button', { name: /Try again|Check again/ });
   }
 
   /**
-   * Waits for a save while nodes come and go, and asks again for as long as the page offers it: elections may take longer than one save
-   * waits.
+   * Waits for a save while nodes come and go, and retries for as long as the page offers it: elections may outlast one attempt.
    *
-   * @param look looks at the review before it is asked again
+   * @param check inspects the review before each retry
    */
   async settle(look: () => Promise<void> = async () => undefined): Promise<void> {
     const long = { timeout: 60_000 };
     await expect(this.committed.or(this.again)).toBeVisible(long);
-    // Neither goes away before it is answered.
+    // Neither disappears until the user acts.
     while (await this.again.isVisible()) {
       await look();
       await this.again.click();

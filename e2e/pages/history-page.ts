@@ -30,7 +30,7 @@ export class HistoryPage {
     return this.comparison.getByRole('button', { name: /^Restore revision/ });
   }
 
-  /** What is open; passing notices have that role too, but are not modal. */
+  /** The open modal dialog. Toasts have the same role, but are not modal. */
   get dialog(): Locator {
     return this.page.getByRole('dialog').and(this.page.locator(':not([aria-modal=false])'));
   }

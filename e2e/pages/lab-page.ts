@@ -24,7 +24,7 @@ export class LabPage {
     return this.#page.getByRole('button', { name: 'Write, then read' });
   }
 
-  /** What came of it, in a sentence. */
+  /** The sentence that states the result of a run. */
   verdict(words: string): Locator {
     return this.#page.getByRole('status').filter({ hasText: words });
   }
@@ -57,7 +57,7 @@ export class LabPage {
     return this.#page.getByRole('button', { name: `Resume applying on ${node}` });
   }
 
-  /** What is open; passing notices have that role too, but are not modal. */
+  /** The open modal dialog. Toasts have the same role, but are not modal. */
   get dialog(): Locator {
     return this.#page.getByRole('dialog').and(this.#page.locator(':not([aria-modal=false])'));
   }

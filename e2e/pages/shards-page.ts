@@ -29,7 +29,7 @@ export class ShardsPage {
     return this.map.getByRole('gridcell', { name: new RegExp(`^Partition ${partition},`) });
   }
 
-  /** Partitions of a group, as the map says them. */
+  /** Partitions of a group, as the map labels them. */
   partitionsOf(group: string): Locator {
     return this.map.getByRole('gridcell', { name: new RegExp(`: ${group}$`) });
   }
@@ -60,7 +60,7 @@ export class ShardsPage {
     return this.dialog.getByRole('region', { name: 'The plan' });
   }
 
-  /** The way from the plan to the deed. */
+  /** Confirms the plan in the dialog, which carries it out. */
   async confirm(name: string): Promise<void> {
     await this.dialog.getByRole('button', { name, exact: true }).click();
   }

@@ -46,7 +46,7 @@ export class Shell {
     await expect(this.strip).toContainText('live');
   }
 
-  /** Opens the palette by its key, and types. A page that is live has come to life: before that nobody hears the key. */
+  /** Opens the palette by its shortcut, and types. It waits for "live", because the shortcut has no listener before hydration. */
   async command(typed: string): Promise<void> {
     await expect(this.strip).toContainText('live');
     await this.#page.keyboard.press('ControlOrMeta+k');

@@ -111,7 +111,7 @@ export class Fleet {
     await this.client.changeRequests.publish(data, { iteration: 1, rollout });
   }
 
-  /** Waits until the rollout of the latest `start` fits, or is no longer running. */
+  /** Waits until the rollout of the latest `start` matches, or is no longer running. */
   async until(fits: (rollout: Rollout) => boolean = () => false): Promise<Rollout> {
     return until('the rollout gets there', async () => {
       const { data } = await this.client.changeRequests.rollout(

@@ -16,7 +16,7 @@ export interface Stage {
 export interface Subject {
   readonly url?: string;
   readonly outages: Readonly<Record<string, (stage: Stage) => Promise<void>>>;
-  /** Number of Confman's sessions on the primary; null while there is none to ask. */
+  /** Number of Confman's sessions on the primary; null while there is no primary. */
   readonly sessions?: () => number | null;
   readonly remove?: () => Promise<void>;
 }

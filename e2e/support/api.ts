@@ -6,7 +6,7 @@ import { encodeTokenCookie, tokenCookieName } from '../../components/shell/reads
 import { until } from '../../testing/harness/until.ts';
 import type { ConsoleCluster } from './cluster.ts';
 
-/** What tests do behind the screen: set up, and look after. Speaks to the API with the admin key. */
+/** Calls the API with the admin key, so that browser tests can set up and check state. */
 export class Api {
   readonly cluster: ConsoleCluster;
   readonly client: ConfmanClient;
@@ -27,7 +27,9 @@ export class Api {
     return data.secret;
   }
 
-  /** A key that this node knows. One that lags waits for the version that made the key, if it is told, as by every client; signing in tells none. */
+  /**
+   * Returns a key once this node has applied it. Signing in sends no version token, so a lagging node would not wait for the key by itself.
+   */
   async keyAt(url: string, role: Role): Promise<string> {
     const key = await this.keyOf(role);
     await createClient({ endpoints: [url], key, session: this.client.session }).signIn.whoAmI();
@@ -35,8 +37,8 @@ export class Api {
   }
 
   /**
-   * What the cluster holds of an entry now, whoever wrote it. This client's own token says nothing of what a browser has
-   * saved: with it alone, a node that lags might rightly answer with what was there before.
+   * What the cluster holds of an entry now, whoever wrote it. This client's own token says nothing of what a browser has saved: with it
+   * alone, a node that lags might rightly respond with what was there before.
    */
   async entry(namespace: string, key: string): Promise<Entry> {
     return (await this.client.config.get(namespace, key, { consistency: 'linearizable' })).data;
@@ -60,7 +62,7 @@ export class Api {
     return Object.fromEntries(entries.map(({ key, value }) => [key, value]));
   }
 
-  /** The cookie by which a browser reads no less than this client has seen or written; null before that is anything. */
+  /** The cookie that makes a browser read at least what this client has seen or written; null while the client has no token. */
   seen(): { readonly name: string; readonly value: string } | null {
     const [cluster] = historiesOf(this.client.session.token).flatMap((history) => history?.split('.')[0] ?? []);
     return cluster === undefined
@@ -73,8 +75,8 @@ export class Api {
   }
 
   /**
-   * Who leads the group that every cluster has, and one that follows, whose applying a test may hold: of one moment, in which all is
-   * well. An earlier test may have cut links or killed nodes, and the cluster gets over that in its own time.
+   * Waits until the cluster is healthy, and returns the leader of `default` and a follower from the same status. The cluster may still be
+   * recovering from the cut links or killed nodes of an earlier test.
    */
   async roles(): Promise<{ readonly leader: string; readonly follower: string }> {
     return until('the cluster is healthy, with a leader and followers', async () => {

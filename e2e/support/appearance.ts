@@ -4,7 +4,7 @@ import { COLOUR_RULES, expect, expectAccessible } from './fixtures.ts';
 /** Size of a phone's window. */
 export const PHONE = { width: 390, height: 844 };
 
-/** Ways to look at a page in which it has to be usable by everybody. */
+/** Viewports and themes in which every page has to be usable. */
 export const LOOKS = [
   { where: 'at a desk, light and dark', viewport: { width: 1280, height: 800 }, inLight: true, columns: 2 },
   { where: 'on a phone, dark', viewport: PHONE, inLight: false, columns: 1 },
@@ -12,13 +12,13 @@ export const LOOKS = [
 
 /** Nothing is wider than the screen. */
 export async function expectNoSidewaysScroll(page: Page): Promise<void> {
-  // What draws itself for the width that it has takes a moment after that has changed.
+  // Components that measure their width need a moment to redraw after a resize.
   await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth)).toBe(0);
 }
 
 /**
- * Looks at a page, or at a part of it, as somebody at a desk or on a phone does. At a desk nothing but colours depends on the theme,
- * so the dark one is looked at for those alone. The phone, which shows other things, is looked at in the dark.
+ * Checks a page, or a part of it, on a desktop or a phone. On a desktop only colours depend on the theme, so only they are checked in the
+ * dark theme. The phone, which shows other elements, is checked in the dark theme alone.
  */
 export async function expectUsable(page: Page, { inLight }: (typeof LOOKS)[number], within?: 'dialog'): Promise<void> {
   await expectNoSidewaysScroll(page);
@@ -29,7 +29,7 @@ export async function expectUsable(page: Page, { inLight }: (typeof LOOKS)[numbe
 }
 
 /**
- * Looks at a page, or at a part of it, in all of `LOOKS`. What a page shows follows the width of its window, so it is loaded only once.
+ * Checks a page, or at a part of it, in all of `LOOKS`. What a page shows follows the width of its window, so it is loaded only once.
  * Afterwards the window has the size of the phone.
  *
  * @param comparison of two texts, which is drawn again in other columns when the width changes
@@ -45,7 +45,7 @@ export async function expectUsableEverywhere(page: Page, within?: 'dialog', comp
 /** More than this is seen as a jump. */
 const SHIFT_MAX = 0.02;
 
-/** Nothing that was painted since the page was loaded has moved without anybody having done anything. */
+/** Expects no layout shift since the page was loaded, except after user input. */
 export async function expectNothingMoved(page: Page): Promise<void> {
   const shift = await page.evaluate(
     () =>
@@ -61,7 +61,7 @@ export async function expectNothingMoved(page: Page): Promise<void> {
   expect(shift).toBeLessThan(SHIFT_MAX);
 }
 
-/** As the system of somebody who has chosen no theme changes it, in the evening. */
+/** Changes the system's colour scheme, which the page follows unless the user has chosen a theme. */
 export async function inTheme(page: Page, colorScheme: 'light' | 'dark'): Promise<void> {
   await page.emulateMedia({ colorScheme });
   await expect(page.locator('html')).toHaveClass(new RegExp(`\\b${colorScheme}\\b`));

@@ -11,11 +11,11 @@ import { PagePool } from './page-pool.ts';
 import { uniqueName } from './names.ts';
 
 export interface SignedInOptions {
-  /** Node whose pages are opened; the first unless told otherwise. */
+  /** Node whose pages are opened; the first by default. */
   readonly node?: string | undefined;
   /** A browser of its own, or one that is signed in already and goes to another node. */
   readonly context?: BrowserContext | undefined;
-  /** Path that is opened; none unless told. Paths that the test opens itself are those of the same node. */
+  /** Path that is opened; none by default. Paths that the test opens itself are those of the same node. */
   readonly at?: string | undefined;
   /** Whether the browser is closed afterwards. It has to be if the test changes it for good, by `addInitScript` or `clock`. */
   readonly closed?: boolean | undefined;
@@ -30,7 +30,7 @@ interface WorkerFixtures {
 }
 
 interface TestFixtures {
-  /** What a browser may write to the console beside answers that pages expect. */
+  /** Console messages that are allowed, besides those about expected error responses. */
   readonly tolerated: RegExp | null;
   /** A page of somebody who is signed in with that role; empty until a path is named, here or by the test. */
   readonly as: (role: Role, options?: SignedInOptions) => Promise<Page>;
@@ -79,7 +79,7 @@ export const test = base.extend<TestFixtures, WorkerFixtures>({
           headers: { origin: url },
         });
         expect(answer.status(), await answer.text()).toBe(200);
-        // What the test has set up is what this browser finds, though its node may lag.
+        // With the token the browser sees what the test has set up, even if its node lags.
         const seen = api.seen();
         if (seen !== null) await context.addCookies([{ ...seen, url }]);
       }
@@ -100,11 +100,11 @@ export const test = base.extend<TestFixtures, WorkerFixtures>({
 });
 
 /**
- * How much later scripts and answers of the API reach the page, from `CONFMAN_SLOW_MS`. A test that presses what does not answer
- * yet, or looks before something is over, passes on a fast machine and fails on a slow one: this shows it on any.
+ * Delay of scripts and API responses, from `CONFMAN_SLOW_MS`. A test that clicks or asserts too early fails only on a slow machine. With
+ * this delay it fails on any.
  */
 const SLOW_MS = Number(process.env['CONFMAN_SLOW_MS'] ?? 0);
-/** By which factor the page itself computes slower then. */
+/** Factor by which the page's CPU is throttled when `SLOW_MS` is set. */
 const SLOW_COMPUTER = 8;
 
 async function slowDown(context: BrowserContext): Promise<void> {
@@ -115,7 +115,7 @@ async function slowDown(context: BrowserContext): Promise<void> {
   });
 }
 
-/** Answers that a page expects and deals with are no complaints, though browsers write each to the console. */
+/** Error responses that pages expect and handle. Browsers log each to the console anyway. */
 const expected = /Failed to load resource: the server responded with a status of (?:401|404|409|412|422|503)/;
 
 /** A review validates values with a dry run. Where approval is required, a valid one gets `review-required`. */
@@ -130,18 +130,18 @@ function listen(page: Page, complaints: string[], tolerated: RegExp | null): voi
   page.on('pageerror', (error) => complaints.push(error.stack ?? error.message));
 }
 
-/** The program of axe, half a megabyte, which a page is given once for all looks at it. */
+/** The source of axe. It is half a megabyte, so it is injected only once per page. */
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
-/** What axe judges by colours. */
+/** The rules of axe that depend on colours. */
 export const COLOUR_RULES: readonly string[] = ['color-contrast', 'link-in-text-block'];
 
 /**
- * Looks for what people with disabilities would stumble over, once nothing moves: what fades in has no colours to judge by yet.
- * An open dialog also has to fit small screens.
+ * Checks accessibility once animations have ended, because an element that fades in lacks its final colours. An open dialog also has to fit
+ * small screens.
  *
- * @param within looks at that part alone, where the page around it was looked at before: a whole page takes seconds
- * @param rules of axe to judge by; all that it has on unless told otherwise
+ * @param within checks only that part, if the page around it was checked before: a whole page takes seconds
+ * @param rules the rules of axe to run; by default all that are enabled
  */
 export async function expectAccessible(page: Page, within?: 'dialog' | 'menu', rules?: readonly string[]): Promise<void> {
   await expect.poll(() => page.evaluate(isAtRest), 'everything that fades or moves has come to rest').toBe(true);
@@ -161,7 +161,7 @@ export async function expectAccessible(page: Page, within?: 'dialog' | 'menu', r
   if (rules === undefined && (await page.locator(MODAL).count()) > 0) await expectDialogFits(page);
 }
 
-/** Whether nothing in a page is on its way in, out or elsewhere. What moves for as long as it is there does not count. */
+/** Whether all transitions and animations have ended. Endless animations do not count. */
 function isAtRest(): boolean {
   const starts = document.querySelector('[data-starting-style], [data-ending-style]') !== null;
   return (

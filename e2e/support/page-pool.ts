@@ -1,8 +1,8 @@
 import type { Browser, BrowserContext, Page } from '@playwright/test';
 
 /**
- * What a page is like when it was just opened. Tests look at it in other themes and sizes. Nothing moves, because to paint that, and to wait
- * until it rests, takes an eighth of a test's time. Pages that move are in the tests that open browsers of their own.
+ * Media settings of a fresh page, which tests may change. Animations are off, because painting and awaiting them takes an eighth of a
+ * test's time. Tests that open their own browsers have animations.
  */
 const UNTOUCHED = { colorScheme: 'light', reducedMotion: 'reduce' } as const;
 

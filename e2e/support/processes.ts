@@ -7,7 +7,7 @@ interface WorkerFixtures {
   readonly processes: RealCluster;
 }
 
-/** What a browser may write to the console where nodes go away or are restored: one answers nothing then, or refuses versions of before. */
+/** Console errors that a browser may log when a node is down, or has been restored and refuses earlier versions. */
 export const GONE = /Failed to load resource: (?:net::ERR_|the server responded with a status of 409)/;
 
 /** Tests of the console on a cluster whose nodes may die; those that are to join do not run yet. */

@@ -8,7 +8,7 @@ import type { Edit } from './edit.ts';
 export interface ComparedRow extends ComparedKey {
   /** Whether the values are environment-specific. */
   readonly own: boolean;
-  /** Whether the values are masked until the reader asks to see them. */
+  /** Whether the values are masked until the user asks to see them. */
   readonly secret: boolean;
   /** Whether only fields inside the values are secret. */
   readonly byFields: boolean;

@@ -6,7 +6,7 @@ import { ConfmanError } from './errors.ts';
 import { parseReplicas } from './meta.ts';
 
 describe('pauses', () => {
-  test('grow up to their bound, are spread over the whole of it, and are never shorter than asked', () => {
+  test('grow up to their bound, are spread over the whole of it, and are never shorter than requested', () => {
     fc.assert(
       fc.property(
         fc.nat(1000),
@@ -101,7 +101,7 @@ describe('the replica header', () => {
     ]);
   });
 
-  test('shows as unknown what is not said or cannot be read', () => {
+  test('shows as unknown what is absent or cannot be read', () => {
     expect(parseReplicas('n2;role=follower;contact-ms=x;stale=?1')).toMatchObject([{ lag: null, contactMs: null, stale: true }]);
     expect(parseReplicas('n2;stale')).toMatchObject([{ stale: true }]);
     expect(parseReplicas('')).toEqual([]);

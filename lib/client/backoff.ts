@@ -22,7 +22,7 @@ export interface RetryRules {
   readonly repeatable: boolean;
   /** Whether the caller has said how long a node may wait. Then a wait without success is not repeated. */
   readonly waitIsExplicit: boolean;
-  /** Whether the caller has named the node that has to answer. Then there is no point in trying another endpoint. */
+  /** Whether the caller has named the node that has to respond. Then there is no point in trying another endpoint. */
   readonly nodeIsExplicit: boolean;
 }
 
@@ -32,7 +32,7 @@ export function mayRetry(error: ConfmanError, rules: RetryRules): boolean {
   return !(rules.nodeIsExplicit && error.code === 'node-unreachable');
 }
 
-/** Whether an error comes from the endpoint itself, so that another endpoint may answer. */
+/** Whether an error comes from the endpoint itself, so that another endpoint may respond. */
 export function blamesEndpoint(error: ConfmanError): boolean {
   return error.retryable && error.code !== 'rate-limited' && error.code !== 'node-unreachable';
 }

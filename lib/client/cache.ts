@@ -1,28 +1,28 @@
-/** Cache of the last answers, so that services can start while the cluster is down. */
+/** Cache of the last responses, so that services can start while the cluster is down. */
 import { entryPath, namespacePath } from '../contract/api-paths.ts';
 import type { WriteScope } from './request.ts';
 
 export interface KeptAnswer {
   /** Path and query of the request. */
   readonly path: string;
-  /** Body of the answer, byte for byte. */
+  /** Body of the response, byte for byte. */
   readonly body: string;
   readonly version: string | null;
   readonly token: string | null;
   readonly etag: string | null;
-  /** Time of the answer, in milliseconds since 1970. */
+  /** Time of the response, in milliseconds since 1970. */
   readonly atMs: number;
 }
 
 export interface AnswerCache {
   load(path: string): Promise<KeptAnswer | null>;
   /**
-   * Stores an answer, which replaces an older one for the same path. Never rejects, because a full disk must not make a successful read
+   * Stores a response, which replaces an older one for the same path. Never rejects, because a full disk must not make a successful read
    * fail.
    */
   store(answer: KeptAnswer): Promise<void>;
   /**
-   * Removes the answers whose path starts with `pathPrefix`, because a write may have changed them. Those for which `only` is false may
+   * Removes the responses whose path starts with `pathPrefix`, because a write may have changed them. Those for which `only` is false may
    * stay. Never rejects.
    */
   drop(pathPrefix: string, only?: (path: string) => boolean): Promise<void>;

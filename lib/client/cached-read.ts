@@ -1,4 +1,4 @@
-/** Keeps the responses of reads, and returns them while the cluster is down. Only clients with a cache load this. */
+/** Caches the responses of reads, and returns them while the cluster is down. Only clients with a cache load this. */
 import { absencePath, type AnswerCache, type KeptAnswer } from './cache.ts';
 import { type Deadline, startDeadline } from './deadline.ts';
 import { ConfmanError, errorOfAnswer, isAbsence } from './errors.ts';
@@ -45,7 +45,7 @@ async function readAndKeep({ exchange: { environment }, cache, path, read, write
     throw error;
   });
   const { status, version, token, etag } = answer.meta;
-  // A response that was read during a write may be older than the write, and must not be kept after it.
+  // A response that was read during a write may be older than the write, and must not be cached after it.
   if (status === 200 && writes() === writesBefore)
     await cache.store({ path, body: answer.body, version, token, etag, atMs: environment.now() });
   return answer;

@@ -1,4 +1,4 @@
-/** Checks options whose faults would otherwise look like a cluster that cannot be reached. */
+/** Checks options in which a mistake would otherwise look like a cluster that cannot be reached. */
 import { hidePasswords } from '../kernel/hide-passwords.ts';
 import { ConfmanError } from './errors.ts';
 

@@ -38,7 +38,7 @@ function client(options: Partial<ClientOptions> = {}): ConfmanClient {
 const minVersions = (asked: ScriptedServer): readonly unknown[] => asked.asked.map(({ headers }) => headers['x-confman-min-version']);
 
 describe('the session', () => {
-  test('demands of every read what any answer has shown, errors included', async () => {
+  test('demands of every read what any response has shown, errors included', async () => {
     const tokens = [`${history}/5:42`, `${history}/5:40`, `${history}/5:44`, `${history}/5:43`];
     server.script((_, number) =>
       number === 3 ? problem('entry-not-found', {}, { 'x-confman-token': tokens[2] ?? '' }) : versioned(tokens[number - 1] ?? '', entry),
@@ -114,7 +114,7 @@ describe('a version that the cluster refuses', () => {
     expect(minVersions(server)).toEqual([`${history}/5:42,${restored}/9:49`, `${restored}/9:49`]);
   });
 
-  test('is the caller’s to judge when the caller named it', async () => {
+  test('is left to the caller when the caller named it', async () => {
     server.script(() => problem('version-of-another-cluster', { history: 'bbbbbbbb.00000001' }));
     const confman = client({ session: new Session({ token: `${history}/5:42`, clock: null }) });
     const error = await failure(confman.config.get('app', 'k', { minVersion: 'bbbbbbbb.00000001/1:1' }));
@@ -131,8 +131,8 @@ describe('a version that the cluster refuses', () => {
   });
 });
 
-describe('repeating', () => {
-  test('repeats a write under one idempotency key until its fate is known', async () => {
+describe('retries', () => {
+  test('retries a write under one idempotency key until its outcome is known', async () => {
     const fates = [
       problem('no-leader'),
       problem('write-outcome-unknown'),
@@ -193,7 +193,7 @@ describe('repeating', () => {
     expect((await failure(client().config.get('app', 'k', { timeoutMs: 5000 }))).code).toBe('no-leader');
   });
 
-  test('takes a wait that the caller has bounded for an answer', async () => {
+  test('does not retry after a wait that the caller has bounded', async () => {
     server.script(() => problem('version-not-reached'));
     const error = await failure(
       client().config.get('app', 'k', { maxWaitMs: 750, onTimeout: 'fail', consistency: 'read-your-writes', node: 'n3' }),
@@ -231,7 +231,7 @@ describe('several endpoints', () => {
     expect(error.message).toContain('ECONNREFUSED');
   });
 
-  test('tells what a node has said rather than that another one cannot be reached', async () => {
+  test("reports a node's error rather than that another node is unreachable", async () => {
     server.script(() => problem('read-index-timeout'));
     const gone = await ScriptedServer.start();
     const endpoints = [server.url, gone.url];
@@ -240,14 +240,14 @@ describe('several endpoints', () => {
     expect((await failure(confman.config.get('app', 'k', { consistency: 'linearizable' }))).code).toBe('read-index-timeout');
   });
 
-  test('gives up a backup when each has been asked and one has found no quorum', async () => {
+  test('gives up a backup when each has been tried and one has found no quorum', async () => {
     server.script(() => problem('read-index-timeout'));
     other.script(() => problem('node-not-ready'));
     expect(await failure(client({ endpoints: [server.url, other.url] }).backup())).toMatchObject({ status: 503, retryable: true });
     expect([server.asked.length, other.asked.length]).toEqual([1, 1]);
   });
 
-  test('puts names into the path for a node that knows no other place, once it has said so', async () => {
+  test('puts names into the path once a node has refused them in the query', async () => {
     server.script(({ path }) => (path.includes('~') ? problem('invalid-name') : versioned(`${history}/1:1`, entry)));
     const { config } = client({ retry: { attemptsMax: 1 } });
     await config.get('app', 'a/b');
@@ -337,13 +337,13 @@ describe('the error of a write', () => {
   });
 });
 
-describe('ends', () => {
-  test('gives up an answer that does not come', async () => {
+describe('timeouts and failures', () => {
+  test('gives up on a response that does not come', async () => {
     server.script(() => ({ handle: () => undefined }));
     expect((await failure(client().config.get('app', 'k', { timeoutMs: 30 }))).code).toBe('deadline');
   });
 
-  test('tells why a read did not succeed until its time was over, and that the fate of a write is open', async () => {
+  test('reports why a read failed until its deadline, and that the outcome of a write is unknown', async () => {
     const timers: (() => void)[] = [];
     const environment = {
       ...systemEnvironment,
@@ -433,7 +433,7 @@ describe('ends', () => {
 });
 
 describe('reading', () => {
-  test('tells by null that an entry has not changed', async () => {
+  test('returns null for an entry that has not changed', async () => {
     server.script(({ headers }) =>
       headers['if-none-match'] === '"5:42"'
         ? { status: 304, headers: { 'x-confman-token': `${history}/5:50` } }
@@ -519,7 +519,7 @@ describe('reading', () => {
     expect((await failure(config.value('app', 't', { schema: z.number(), fallback: 3 }))).code).toBe('invalid-value');
   });
 
-  test('gives no other number than the one that is kept', async () => {
+  test('gives no other number than the one that is stored', async () => {
     const { config } = client();
     const read = async (type: string, value: string, more = {}): Promise<unknown> => {
       server.script(() => versioned(`${history}/5:42`, { ...entry, type, value }));

@@ -1,5 +1,5 @@
 /**
- * The TypeScript client. It covers the whole REST API with types, and sends the version token of earlier answers with every call. It runs
+ * The TypeScript client. It covers the whole REST API with types, and sends the version token of earlier responses with every call. It runs
  * in browsers and in Node.js.
  */
 import { type AuditOptions, CoreClient, auditFilter, exchangeOf } from './core-client.ts';
@@ -71,7 +71,7 @@ export class ConfmanClient extends CoreClient {
     yield* exportAudit(this.#exchange, `/api/v1/audit${query({ ...auditFilter(options), subtree: subtreeParameter(options) })}`, options);
   }
 
-  /** Returns the OpenAPI 3.1 document of the node that answers. */
+  /** Returns the OpenAPI 3.1 document of the node that responds. */
   async openapi(options: ReadOptions = {}): Promise<Answer<Readonly<Record<string, unknown>>>> {
     return this.#exchange.call({
       kind: 'read',

@@ -1,7 +1,7 @@
-/** Chooses the endpoint to ask: the first one, and after a failure another one until the first has recovered. */
+/** Chooses the endpoint to call: the first one, and after a failure another one until the first has recovered. */
 import type { Environment } from './environment.ts';
 
-/** Time after a failure in which an endpoint is asked only if all others have failed as well. */
+/** Time after a failure in which an endpoint is used only if all others have failed as well. */
 const coolDownMs = 5000;
 /** Shortest time between two checks of the first endpoint. Jitter adds as much, so that clients do not return together. */
 const recheckMs = 15_000;

@@ -6,10 +6,10 @@ import type { Problem } from '../contract/schemas/problem.ts';
 /**
  * Codes of errors that the client finds itself, in addition to the codes of the API.
  *
- * - `unreachable`: no endpoint answered.
+ * - `unreachable`: no endpoint responded.
  * - `deadline`: the time of the call was over.
  * - `aborted`: the caller's signal ended the call.
- * - `invalid-answer`: the answer did not come from a node of Confman.
+ * - `invalid-answer`: the response did not come from a node of Confman.
  * - `invalid-options`: the options of the call contradict each other or are incomplete.
  * - `on-fallback`: a view cannot show a version, because it has returned to the last known good values.
  */
@@ -28,7 +28,7 @@ export interface ConfmanErrorDetails extends ErrorOptions {
 export class ConfmanError extends Error {
   override readonly name = 'ConfmanError';
   readonly code: ProblemCode | ClientCode;
-  /** HTTP status; 0 when there was no answer. */
+  /** HTTP status; 0 when there was no response. */
   readonly status: number;
   /** Whether the same call may succeed a little later. */
   readonly retryable: boolean;
@@ -69,7 +69,7 @@ export function isAbsence(error: unknown): error is ConfmanError {
   return isConfmanError(error, 'entry-not-found') || isConfmanError(error, 'namespace-not-found');
 }
 
-/** Returns the error for an unsuccessful answer. */
+/** Returns the error for an unsuccessful response. */
 export function errorOfAnswer(status: number, body: string, details: Omit<ConfmanErrorDetails, 'status' | 'problem'>): ConfmanError {
   const problem = readProblem(body);
   if (problem !== null) {

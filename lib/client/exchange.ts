@@ -1,5 +1,6 @@
 /**
- * Makes a whole call. It tries the endpoints, repeats reads without refused versions, and returns kept answers while the cluster is down.
+ * Makes a whole call. It tries the endpoints, repeats reads without refused versions, and returns cached responses while the cluster is
+ * down.
  */
 import { dropHistory, keepHistory, formatToken, parseToken } from '../contract/token.ts';
 import { withNamesInQuery } from '../contract/api-paths.ts';
@@ -174,7 +175,7 @@ export class Exchange {
       throw error instanceof ConfmanError && unknown !== undefined ? withUnknownOutcome(error, unknown) : error;
     } finally {
       if (changes !== undefined) this.#writes++;
-      // The kept answers are removed even after a failure, because the write may have taken effect.
+      // The cached responses are removed even after a failure, because the write may have taken effect.
       if (changes !== undefined && this.cache !== null)
         await (await import('./cache.ts')).dropWritten(this.cache, changes, answer !== null);
     }

@@ -3,8 +3,8 @@ import type { ProblemCode } from '../contract/problems.ts';
 import { ConfmanError } from './errors.ts';
 
 /**
- * Whether the error of an attempt explains less than that of an earlier one: the time of the call was over, or nobody answered where a node
- * has answered before. This is for reads. A write keeps its last error, because its last attempt may have taken effect.
+ * Whether the error of an attempt explains less than that of an earlier one: the time of the call was over, or nobody responded where a
+ * node has responded before. This is for reads. A write keeps its last error, because its last attempt may have taken effect.
  */
 export function explainsLess(error: ConfmanError, earlier: ConfmanError): boolean {
   return error.code === 'deadline' || (error.code === 'unreachable' && earlier.problem !== null);

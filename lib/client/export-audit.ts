@@ -1,11 +1,11 @@
-/** Downloads an export in pieces, so that the whole answer is never in memory. */
+/** Downloads an export in pieces, so that the whole response is never in memory. */
 import { startDeadline } from './deadline.ts';
 import { ConfmanError } from './errors.ts';
 import type { Exchange } from './exchange.ts';
 import type { ReadOptions } from './types.ts';
 
 /**
- * Yields the pieces of an NDJSON answer, until its end.
+ * Yields the pieces of an NDJSON response, until its end.
  *
  * @throws ConfmanError when the export is refused, aborted, or breaks off
  */

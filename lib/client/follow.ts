@@ -16,13 +16,13 @@ export interface FollowOptions extends ReadOptions {
 export type FollowItem =
   /**
    * All entries in the state of `token`, which replace everything yielded before. This item comes first, and again if changes were lost
-   * because they are no longer kept, or because of a restore.
+   * because they are no longer retained, or because of a restore.
    */
   | {
       readonly type: 'snapshot';
       readonly entries: readonly Entry[];
       readonly token: string | null;
-      /** Whether the entries come from kept answers and not from the cluster. */ readonly fromCache: boolean;
+      /** Whether the entries come from cached responses and not from the cluster. */ readonly fromCache: boolean;
     }
   | { readonly type: 'change'; readonly change: WatchEvent; readonly token: string };
 

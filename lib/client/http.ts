@@ -1,4 +1,4 @@
-/** Makes one attempt over HTTP: sends the request, follows redirects, reads the answer, and adds its token to the session. */
+/** Makes one attempt over HTTP: sends the request, follows redirects, reads the response, and adds its token to the session. */
 import { hidePasswords } from '../kernel/hide-passwords.ts';
 import { ConfmanError, type ConfmanErrorDetails, errorOfAnswer, foreignResponse, parseObject } from './errors.ts';
 import { retryAfter } from './backoff.ts';
@@ -157,7 +157,7 @@ async function fetchFollowing(
   }
 }
 
-/** Adds the token of an answer to the session. Errors have a token too. */
+/** Adds the token of a response to the session. Errors have a token too. */
 function observe(parts: HttpParts, answer: FetchAnswer): void {
   const token = answer.headers.get('x-confman-token');
   if (token !== null) {
@@ -195,7 +195,7 @@ function toConfmanError(error: unknown, attempt: Attempt, limit: Deadline): Conf
 /** Returns the cause of a failed `fetch`, whose own message is only "fetch failed". */
 function reasonOf(error: Error): string {
   const message = error.cause instanceof Error && error.cause.message !== '' ? error.cause.message : error.message;
-  // OpenSSL calls an answer without TLS a wrong version.
+  // OpenSSL calls a response without TLS a wrong version.
   return /wrong version number|packet length too long/.test(message)
     ? 'it answers without TLS; does its address begin with http://?'
     : message;

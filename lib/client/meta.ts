@@ -1,4 +1,4 @@
-/** Reads the metadata of an answer from its headers. */
+/** Reads the metadata of a response from its headers. */
 import { INHERITS_HEADER } from '../contract/inheritance.ts';
 import { CONSISTENCY_MODES } from '../contract/model.ts';
 import type { FetchAnswer } from './fetch.ts';

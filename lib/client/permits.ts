@@ -53,7 +53,7 @@ interface Delay {
 const requestMs = 3000;
 /** Time for the report of a shutdown, which only keeps a warning out of the coverage and ends an outage early. */
 const stopMs = 500;
-/** Time for asking, beyond the node's wait. A whole fleet asks at once, and early retries would add to that load. */
+/** Time to request a permit, beyond the node's wait. A whole fleet asks at once, and early retries would add to that load. */
 const askMs = 10_000;
 /** Without a response, an instance goes ahead at a random time in this range, so that a fleet does not do so at once. */
 const unreachableMs = { min: 30_000, max: 120_000 };

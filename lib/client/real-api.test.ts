@@ -41,14 +41,14 @@ describe('the client on the API', () => {
     expect(await first.config.value('app', 'counter', { schema: z.number() })).toBe(19);
   });
 
-  test('says which replica answered, and how current it was', async () => {
+  test('reports which replica responded, and how current it was', async () => {
     await client([0]).config.put('app', 'k', { value: 'x' });
     const { meta } = await client([1]).config.get('app', 'k', { node: 'n3', consistency: 'linearizable' });
     expect(meta.replicas).toMatchObject([{ node: 'n3', group: 'default', stale: false }]);
     expect(meta).toMatchObject({ consistency: 'linearizable', fromCache: false, etag: expect.stringMatching(/^"\d+:\d+"$/) as unknown });
   });
 
-  test('finds its way out of the version of another cluster, and says so once', async () => {
+  test('drops the version of another cluster, and reports that once', async () => {
     const confman = client([1]);
     await confman.config.put('app', 'k', { value: 'y' });
     notices = [];
@@ -61,7 +61,7 @@ describe('the client on the API', () => {
     });
   });
 
-  test('repeats a write whose answer was lost, without doing it twice', async () => {
+  test('repeats a write whose response was lost, without doing it twice', async () => {
     let lost = 0;
     const forgetful = client([0], async (url, init) => {
       const answer = await node.fetch(url, init);

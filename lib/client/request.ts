@@ -14,7 +14,7 @@ export interface ReadRequest {
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly body?: unknown;
   readonly options: ReadOptions;
-  /** Whether a kept answer may be returned while the cluster is down. */
+  /** Whether a cached response may be returned while the cluster is down. */
   readonly cacheable?: boolean | undefined;
   /**
    * Time limit of one attempt until its headers arrive, not counting the time that a node waits for a version. The default comes from the

@@ -27,7 +27,7 @@ function indexes(session: Session): Map<string, bigint> {
 }
 
 describe('monotonicity', () => {
-  test('never lowers any element, in whatever order answers come', () => {
+  test('never lowers any element, in whatever order responses come', () => {
     fc.assert(
       fc.property(fc.array(seen, { maxLength: 40 }), (answers) => {
         const session = new Session();
@@ -56,7 +56,7 @@ describe('monotonicity', () => {
     );
   });
 
-  test('comes to the same whether answers are taken one by one or through another session', () => {
+  test('comes to the same whether responses are taken one by one or through another session', () => {
     fc.assert(
       fc.property(fc.array(seen, { maxLength: 20 }), fc.array(seen, { maxLength: 20 }), (here, there) => {
         const [direct, first, second] = [new Session(), new Session(), new Session()];
@@ -69,7 +69,7 @@ describe('monotonicity', () => {
     );
   });
 
-  test('keeps what it has when an answer contradicts it, or is no token', () => {
+  test('keeps what it has when a response contradicts it, or is no token', () => {
     const session = new Session();
     session.observe(`${cluster}/5:42`);
     expect(session.observe(`${cluster}/6:40`).kind).toBe('conflict');
@@ -87,7 +87,7 @@ describe('dropping a history', () => {
     expect(session.drop(cluster)).toBeNull();
   });
 
-  test('then believes the answer that contradicted what is gone now', () => {
+  test('then accepts the response that contradicted the dropped history', () => {
     const session = new Session({ token: `${cluster}/5:42`, clock: null });
     session.observe(`${cluster}/6:40`);
     session.drop(cluster);
@@ -95,7 +95,7 @@ describe('dropping a history', () => {
   });
 });
 
-describe('keeping', () => {
+describe('storage', () => {
   test('saves every rise and goes on from what was saved', () => {
     const saved: SessionState[] = [];
     const storage = { load: () => saved.at(-1) ?? null, save: (state: SessionState) => void saved.push(state) };
@@ -115,7 +115,7 @@ describe('keeping', () => {
     expect(Session.over({ load: () => ({ token: 'nonsense', clock: null }), save: () => undefined }).export().token).toBe('0:0');
   });
 
-  test('lets a fork go its own way', () => {
+  test('keeps a fork independent', () => {
     const session = new Session({ token: `${cluster}/5:42`, clock: null });
     const fork = session.fork();
     fork.observe(`${cluster}/5:50`);
@@ -123,7 +123,7 @@ describe('keeping', () => {
     expect(fork.export().token).toBe(`${cluster}/5:50`);
   });
 
-  test('stays within what a token can name by letting go of silent histories', () => {
+  test('stays within the size limit of a token by dropping histories that responses no longer name', () => {
     const session = new Session();
     for (let lineage = 1; lineage <= 70; lineage++) session.observe(`aaaaaaaa.${lineage.toString(16).padStart(8, '0')}/1:${lineage}`);
     expect(session.token.length).toBeLessThanOrEqual(64);

@@ -92,7 +92,7 @@ export class Session {
     return new Session(this.export());
   }
 
-  /** Merges the token of an answer. */
+  /** Merges the token of a response. */
   observe(text: string): Observation {
     let seen: Token;
     try {
@@ -134,7 +134,7 @@ export class Session {
     const all = [...this.#token, ...seen];
     const logs = new Set(all.map(({ history, group }) => `${history ?? ''}/${group}`));
     if (logs.size <= TOKEN_ELEMENTS_MAX) return mergeTokens(this.#token, seen);
-    // The number of histories in a token is limited, so those that no recent answer names are removed first.
+    // The number of histories in a token is limited, so those that no recent response names are removed first.
     const current = new Set(seen.map(({ history }) => history));
     return mergeTokens(
       this.#token.filter(({ history }) => current.has(history)),

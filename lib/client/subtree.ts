@@ -1,6 +1,6 @@
 /**
  * Filters by namespace. `namespace` means only that namespace, and `subtree` adds those below it. The API includes them by default, and
- * nodes of earlier versions refuse `subtree=false`. If a node does that, the other namespaces are removed from its answer here.
+ * nodes of earlier versions refuse `subtree=false`. If a node does that, the other namespaces are removed from its response here.
  */
 import { isConfmanError } from './errors.ts';
 

@@ -1,4 +1,4 @@
-/** Options and answers of the client. Durations are in milliseconds. */
+/** Options and responses of the client. Durations are in milliseconds. */
 import type { Failure } from '../contract/instances.ts';
 import type { ConsistencyMode } from '../contract/model.ts';
 import type { AnswerCache } from './cache.ts';
@@ -16,7 +16,7 @@ export interface CallOptions {
   readonly requestId?: string | undefined;
   /** Whether failed attempts may be repeated; by default they are. */
   readonly retry?: boolean | undefined;
-  /** Id of the node that has to answer, no matter which node receives the request. */
+  /** Id of the node that has to respond, no matter which node receives the request. */
   readonly node?: string | undefined;
   /** How long a node may wait for a version. If this is given, a wait without success is not repeated. */
   readonly maxWaitMs?: number | undefined;
@@ -29,7 +29,7 @@ export interface ReadOptions extends CallOptions {
   readonly onTimeout?: OnTimeout | undefined;
   /** `omit` returns restricted entries without their values, instead of `reveal-required`. Views leave those entries out. */
   readonly restricted?: 'omit' | undefined;
-  /** Whether to send the session's token; by default it is sent. The token of the answer is kept in any case. */
+  /** Whether to send the session's token; by default it is sent. The token of the response is added to the session in any case. */
   readonly session?: boolean | undefined;
 }
 
@@ -63,7 +63,7 @@ export interface CloseOptions {
   readonly failed?: boolean | undefined;
 }
 
-/** One group's part of `X-Confman-Replica`. It describes the replica that answered, and how current it was. */
+/** One group's part of `X-Confman-Replica`. It describes the replica that responded, and how current it was. */
 export interface ReplicaReport {
   readonly node: string;
   readonly role: string;
@@ -76,7 +76,7 @@ export interface ReplicaReport {
   readonly stale: boolean;
 }
 
-/** Metadata of an answer, from its headers. */
+/** Metadata of a response, from its headers. */
 export interface AnswerMeta {
   /** With a namespace or its list of entries: the sources from which it inherits values, if it has any. */
   readonly inherits?: readonly string[] | undefined;
@@ -86,19 +86,19 @@ export interface AnswerMeta {
   readonly version: string | null;
   /** The version with its histories. It can be handed to another process. */
   readonly token: string | null;
-  /** Consistency mode of the answer; null for writes. */
+  /** Consistency mode of the response; null for writes. */
   readonly consistency: ConsistencyMode | null;
   readonly replicas: readonly ReplicaReport[];
   readonly etag: string | null;
   readonly requestId: string | null;
-  /** Base URL of the endpoint that answered; null for a kept answer. */
+  /** Base URL of the endpoint that responded; null for a cached response. */
   readonly endpoint: string | null;
   readonly attempts: number;
-  /** Whether this repeats the first answer to the idempotency key. */
+  /** Whether this repeats the first response to the idempotency key. */
   readonly replayed: boolean;
-  /** Whether this is a kept answer that does not come from the cluster, so that it may be old. */
+  /** Whether this is a cached response that does not come from the cluster, so that it may be old. */
   readonly fromCache: boolean;
-  /** Time since the cluster gave this answer; 0 unless `fromCache`. */
+  /** Time since the cluster sent this response; 0 unless `fromCache`. */
   readonly ageMs: number;
 }
 
@@ -118,8 +118,8 @@ export type Notice =
       readonly message: string;
     }
   /**
-   * Two answers contradict each other, so they cannot come from one log. The version that was seen first is kept until the cluster refuses
-   * it.
+   * Two responses contradict each other, so they cannot come from one log. The version that was seen first is kept until the cluster
+   * refuses it.
    */
   | { readonly type: 'version-conflict'; readonly message: string }
   /** A read was served by a read replica that is cut off or far behind. */
@@ -133,7 +133,7 @@ export type Notice =
       readonly code: string;
       readonly message?: string;
     }
-  /** The cluster could not be reached, and a kept answer was returned. */
+  /** The cluster could not be reached, and a cached response was returned. */
   | { readonly type: 'from-cache'; readonly path: string; readonly ageMs: number; readonly code: string }
   /** A listener or the `apply` of a view has thrown `error`, `apply` has run out of time, or `healthy` keeps failing. */
   | { readonly type: 'callback-failed'; readonly namespace: string; readonly message: string; readonly error: unknown }
@@ -146,7 +146,9 @@ export type Notice =
       readonly reason: 'waiting' | 'held' | 'unreachable';
       readonly message: string;
     }
-  /** The last-known-good file could not be read or written, so after a restart its answers may be old or missing. `message` is for people. */
+  /**
+   * The last-known-good file could not be read or written, so after a restart its responses may be old or missing. `message` is for people.
+   */
   | { readonly type: 'file-failed'; readonly file: string; readonly message: string };
 
 export interface RetryPolicy {
@@ -161,7 +163,7 @@ export interface Timeouts {
   readonly totalMs: number;
   /** Time limit of one attempt, in addition to the time that the node may wait. */
   readonly attemptMs: number;
-  /** With a cache, time after which a kept answer is returned instead. */
+  /** With a cache, time after which a cached response is returned instead. */
   readonly beforeCacheMs: number;
   /** Time after which a silent stream counts as broken. Nodes send at least every 5 s. */
   readonly streamIdleMs: number;
@@ -183,7 +185,7 @@ export interface ClientOptions {
   readonly onNotice?: ((notice: Notice) => void) | undefined;
   readonly retry?: Partial<RetryPolicy> | undefined;
   readonly timeouts?: Partial<Timeouts> | undefined;
-  /** Cache of the last answers, for times when the cluster cannot be reached. */
+  /** Cache of the last responses, for times when the cluster cannot be reached. */
   readonly cache?: AnswerCache | undefined;
   /** Headers for every request, such as `traceparent`. */
   readonly headers?: Readonly<Record<string, string>> | undefined;

@@ -53,7 +53,7 @@ function describeItem(item: WatchItem): string {
 }
 
 describe('watch', () => {
-  test('opens nothing for a caller that has gone already', async () => {
+  test('opens nothing for a caller that has aborted already', async () => {
     server.script(() => stream([change(5)], 'stay'));
     await expect(collect(client(), { signal: AbortSignal.abort() }, 1)).rejects.toMatchObject({ code: 'aborted' });
   });
@@ -121,7 +121,7 @@ describe('watch', () => {
     expect(server.asked).toHaveLength(2);
   });
 
-  test('throws what will not get better, and the end that its caller makes', async () => {
+  test('throws errors that are not retryable, and when its caller aborts', async () => {
     server.script(() => problem('forbidden'));
     await expect(collect(client(), {}, 1)).rejects.toMatchObject({ code: 'forbidden' });
     server.script((_, number) => (number === 2 ? problem('node-stopping') : stream([change(5)], 'stay')));
@@ -199,7 +199,7 @@ describe('subscribe', () => {
 });
 
 describe('console events', () => {
-  test('says when a connection stands and when it is gone', async () => {
+  test('reports when it connects and disconnects', async () => {
     server.script((_, number) => (number === 1 ? stream([eventText('cluster', null, { node: 'n1' })], 'end') : stream([], 'stay')));
     const items: string[] = [];
     for await (const event of client().events({ topics: ['cluster', 'changes'] })) {

@@ -43,7 +43,7 @@ export type WatchItem =
   | { readonly type: 'bookmark'; readonly token: string }
   /**
    * The last item: the changes after the resume point are not available. List the entries again, and watch from there. `retention`: the
-   * changes are too old and no longer kept. `history-changed`: the cluster was restored or replaced, and the resume point belongs to
+   * changes are too old and no longer retained. `history-changed`: the cluster was restored or replaced, and the resume point belongs to
    * another history. `restricted`: a change has a value that the caller may not reveal.
    */
   | { readonly type: 'compacted'; readonly reason: 'retention' | 'history-changed' | 'restricted'; readonly message: string };
@@ -54,7 +54,7 @@ export type LiveItem =
   /** The stream has caught up with its node. `stale`: that node may lack changes. */
   | { readonly type: 'heartbeat'; readonly token: string; readonly stale: boolean }
   | { readonly type: 'rollout'; readonly token: string; readonly rollout: RolloutEvent }
-  /** The last item: the links are others, or a source cannot be resumed without its history. List the layer again. */
+  /** The last item: the links have changed, or a source cannot be resumed without its history. List the layer again. */
   | ({ readonly type: 'relinked' } & Links)
   | { readonly type: 'disconnected'; readonly error: ConfmanError };
 

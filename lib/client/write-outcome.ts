@@ -1,7 +1,7 @@
-/** Decides whether a failed write may have taken effect, and gives a node the time to say that it has not. Pure. */
+/** Decides whether a failed write may have taken effect, and gives a node the time to respond that it has not. Pure. */
 import type { ConfmanError } from './errors.ts';
 
-/** Time that a node waits if the request names no other. */
+/** Time that a node waits unless the request sets another. */
 export const WAIT_MS_DEFAULT = 5000;
 /** Least time for which a refused write is retried. An attempt that is cut off would turn the refusal into an unknown outcome. */
 export const RETRY_MS_MIN = 250;
@@ -13,7 +13,7 @@ const UNKNOWN = /^(?:write-outcome-unknown|transfer-timeout|internal-error)$/;
 /** System calls and codes of failures before a request is sent. Browsers do not report these. */
 const UNSENT = /^(?:connect|getaddrinfo) |ECONNREFUSED|CONNECT_TIMEOUT|EPROTO|CERT|UNABLE_TO/;
 
-/** Returns the wait to ask for, so that the node responds before the call's time is over; by default the node's own. */
+/** Returns the wait to request, so that the node responds before the call times out. Undefined stands for the node's default. */
 export function waitWithin(remainingMs: number, askedMs: number | undefined): number | undefined {
   const waitMs = Math.ceil(remainingMs - Math.min(RESPONSE_MS_MAX, remainingMs / 4));
   return waitMs > 0 && waitMs < (askedMs ?? WAIT_MS_DEFAULT) ? waitMs : askedMs;

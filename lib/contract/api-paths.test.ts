@@ -9,7 +9,7 @@ test('puts names into the query where a path would need an encoded slash, and ba
   expect(withNamesInPath('/api/v1/cluster/routes/~?prefix=a/b')).toBe('/api/v1/cluster/routes/a%2Fb');
 });
 
-test('leaves alone what has no name to move', () => {
+test('leaves a path unchanged if it has no name to move', () => {
   for (const address of [
     '/api/v1/namespaces?prefix=a/b',
     '/api/v1/namespaces/a/config/~',
@@ -22,7 +22,7 @@ test('leaves alone what has no name to move', () => {
   expect(withNamesInPath('/api/v1/namespaces/~/config')).toBe('/api/v1/namespaces/~/config');
 });
 
-test('no name is changed on the way, whatever is in it', () => {
+test('every name survives the round trip', () => {
   const name = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 20 });
   fc.assert(
     fc.property(name, name, fc.constantFrom('', '/history', '?limit=5', '/history?limit=5'), (namespace, key, rest) => {

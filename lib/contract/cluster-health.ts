@@ -1,7 +1,7 @@
 /** Conclusions from the status of a cluster that nodes, CLI and console share. */
 import type { NodeRow, Reason } from './cluster.ts';
 
-/** Election timeouts for which a read replica counts as current. It asks the leader once in each. */
+/** Election timeouts for which a read replica counts as current. It polls the leader once per timeout. */
 export const READ_REPLICA_FRESH_TIMEOUTS = 3;
 
 function nodesWith(wanted: string, reasons: readonly Reason[]): ReadonlySet<string> {

@@ -1,4 +1,4 @@
-/** The answer of `GET /api/v1/cluster`. Types only. */
+/** The response of `GET /api/v1/cluster`. Types only. */
 import type { NodeEncryption } from './schemas/encryption.ts';
 
 export type Verdict = 'healthy' | 'degraded' | 'unavailable';
@@ -21,9 +21,9 @@ export interface NodeRow {
   readonly uptimeMs: number | null;
   readonly dataBytes: number | null;
   readonly diskFreeBytes: number | null;
-  /** Time since the answering node last heard from this one; 0 for itself, null if never. */
+  /** Time since the responding node last heard from this one; 0 for itself, null if never. */
   readonly lastContactMs: number | null;
-  /** Age of this row; 0 if the node was asked just now. A row with an age must never be shown as current. */
+  /** Age of this row; 0 if the node was queried just now. A row with an age must never be shown as current. */
   readonly ageMs: number;
   /** Address of the peer port, `host:port`. */
   readonly peer?: string | undefined;
@@ -95,10 +95,10 @@ export interface ClusterStatus {
     readonly canLose: number;
     /** Whether the nodes use mTLS among themselves. */
     readonly peerTls?: boolean | undefined;
-    /** The store that keeps the log; null if it has not answered yet. Absent if the nodes keep the log themselves. */
+    /** The store that keeps the log; null if it has not responded yet. Absent if the nodes keep the log themselves. */
     readonly store?: LogStore | null | undefined;
   };
-  /** Id of the node that answers. */
+  /** Id of the node that responds. */
   readonly node: string;
   readonly nodes: readonly NodeRow[];
   readonly groups: readonly GroupStatus[];

@@ -3,7 +3,7 @@
  *
  *     1  the first release
  *     2  groups: changes of the registry, steps of moves, preconditions on versions of another group
- *     3  people: documents, sign-ins, the epoch by which a change was judged; numbers of changes, which moves bring with the rows
+ *     3  people: documents, sign-ins, the rules epoch that authorized a change; numbers of changes, which moves bring with the rows
  *     4  descriptions of entries, change requests, local users; tables that move with their namespace
  *     5  encrypted values, rewrites, purges and scrubs
  *     6  removals of users, required keys, superseded and ordered requests, redactions, encrypted webhooks
@@ -14,7 +14,7 @@
  * a program that knows the next one. Until then nobody proposes at that level, so that members of two versions understand each other.
  */
 
-/** Lowest level that this program still speaks. */
+/** Lowest level that this program still supports. */
 export const COMMAND_LEVEL_MIN = 1;
 /** Highest level that this program can apply. */
 export const COMMAND_LEVEL_MAX = 8;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { conditionText, readConditions } from './conditions.ts';
 
-test('reads conditions as they are shown, whatever stands in a value', () => {
+test('parses formatted conditions, whatever a value contains', () => {
   const conditions = [
     { claim: 'groups', is: 'platform-team' },
     { claim: '/kubernetes.io/namespace', is: 'a = b starts with c' },
@@ -13,7 +13,7 @@ test('reads conditions as they are shown, whatever stands in a value', () => {
   expect(readConditions('')).toEqual({ conditions: [] });
 });
 
-test('takes no operators that conditions do not have', () => {
+test('rejects unsupported operators', () => {
   for (const line of ['groups != readers', 'groups == readers', 'sub ^= repo:acme/', 'sub =~ repo:.*'])
     expect(readConditions(`groups = a\n${line}`)).toEqual({ fault: line });
   const odd = [{ claim: 'odd!', is: '=x' }];

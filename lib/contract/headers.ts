@@ -29,5 +29,5 @@ export const MAX_WAIT_MS_DEFAULT = 5_000;
 export const MAX_WAIT_MS_MAX = 30_000;
 
 export const ON_TIMEOUT = ['fail', 'redirect', 'forward'] as const;
-/** What a node does if it does not reach the demanded version in time. */
+/** What a node does if it does not reach the required version in time. */
 export type OnTimeout = (typeof ON_TIMEOUT)[number];

@@ -1,8 +1,8 @@
-/** What an instance says about itself: its service, its traits, and why it has failed. */
+/** What an instance reports about itself: its service, its traits, and why it has failed. */
 
 export const SERVICE_HEADER = 'x-confman-service';
 export const SERVICE_NAME = /^[\w.:@/+-]{1,128}$/;
-/** The service of all instances that name none. Their API keys tell nothing, because a fleet may have one for each host. */
+/** The service of all instances that name none. Their API keys cannot identify a service, because a fleet may have one for each host. */
 export const UNNAMED_SERVICE = 'unnamed';
 
 /** A list of `TRAITS`, separated by commas. Nodes ignore those that they do not know. */
@@ -10,7 +10,7 @@ export const TRAITS_HEADER = 'x-confman-traits';
 export const TRAITS = ['canary', 'health-check'] as const;
 export type Trait = (typeof TRAITS)[number];
 
-/** On a stream: the id under which the process asks for permits. A process may have several streams of one namespace. */
+/** On a stream: the id under which the process requests permits. A process may have several streams of one namespace. */
 export const PROCESS_HEADER = 'x-confman-process';
 
 /** After a key rotation: the SHA-256 of the API key with which the instance has started, in hexadecimal. Its ids stay bound to that key. */

@@ -36,7 +36,7 @@ export interface Namespace {
   readonly version: string;
   /** Number of entries that the namespace holds now. */
   readonly entries: number;
-  /** Time of the last change to the namespace or any of its entries. Absent in answers of older versions. */
+  /** Time of the last change to the namespace or any of its entries. Absent in responses of older versions. */
   readonly changedAt?: string | undefined;
 }
 
@@ -59,7 +59,7 @@ export interface Entry {
   readonly message: string;
 }
 
-/** A kept revision of a key. A deletion is a revision too, without a value. */
+/** A retained revision of a key. A deletion is a revision too, without a value. */
 export interface Revision {
   readonly namespace: string;
   readonly key: string;

@@ -3,8 +3,8 @@ import { encodeName, entryPath } from './api-paths.ts';
 import { isKey, isNamespace, keyFault, labelFault, namespaceFault, textFault } from './names.ts';
 import { isWithin } from './hierarchy.ts';
 
-describe('namespaceFault', () => {
-  test.each(['a', 'teams/payments/prod', 'A.b-c_d', '0', 'a/b/c/d/e/f/g/h', 'x'.repeat(63)])('takes %s', (name) => {
+describe('namespaceError', () => {
+  test.each(['a', 'teams/payments/prod', 'A.b-c_d', '0', 'a/b/c/d/e/f/g/h', 'x'.repeat(63)])('accepts %s', (name) => {
     expect(namespaceFault(name)).toBeNull();
   });
 
@@ -29,7 +29,7 @@ describe('namespaceFault', () => {
   });
 });
 
-describe('keyFault', () => {
+describe('keyError', () => {
   test.each([
     'a',
     'db/url',
@@ -47,7 +47,7 @@ describe('keyFault', () => {
     'x'.repeat(256),
     '😀'.repeat(256),
     'ä'.normalize('NFC'),
-  ])('takes %j', (name) => {
+  ])('accepts %j', (name) => {
     expect(keyFault(name)).toBeNull();
   });
 
@@ -89,14 +89,14 @@ test('keeps a name in one segment of a path', () => {
   expect(entryPath('teams/payments', 'db/url 100%')).toBe('/api/v1/namespaces/teams%2Fpayments/config/db%2Furl%20100%25');
 });
 
-test('limits by whole segments', () => {
+test('matches prefixes by whole segments', () => {
   expect(isWithin('teams/payments', 'teams/payments')).toBe(true);
   expect(isWithin('teams/payments/prod', 'teams/payments')).toBe(true);
   expect(isWithin('teams/payments-eu', 'teams/payments')).toBe(false);
   expect(isWithin('teams', 'teams/payments')).toBe(false);
 });
 
-test('judges labels and longer text', () => {
+test('validates labels and longer text', () => {
   expect(labelFault('ci deploy', 10)).toBeNull();
   expect(labelFault('a\nb', 10)).toMatch(/U\+000A/);
   expect(labelFault('😀'.repeat(11), 10)).toMatch(/at most 10/);

@@ -1,6 +1,6 @@
 /**
  * Rules for the names of namespaces, keys, groups and nodes. Names are case-sensitive and never changed. A name that breaks a rule is
- * refused, and the answer states the rule.
+ * refused, and the error states the rule.
  */
 import { NAMESPACE_SEGMENTS_MAX } from './hierarchy.ts';
 import { hasWildcard } from './scope.ts';

@@ -5,7 +5,7 @@ import { candidatesOf, foldedPaths, homeOf, pathFault, pathOf, rangeWithin, read
 import { ROOT_NAMESPACE } from './hierarchy.ts';
 
 describe('a path', () => {
-  test('stands for an entry of any namespace that covers it, the longest first, and of the top', () => {
+  test('may name an entry in any namespace that covers it, the longest first, or in the root namespace', () => {
     expect(candidatesOf('shop/prod/db/url')).toEqual([
       { namespace: 'shop/prod/db', key: 'url' },
       { namespace: 'shop/prod', key: 'db/url' },
@@ -15,14 +15,14 @@ describe('a path', () => {
     expect(candidatesOf('my-key')).toEqual([{ namespace: ROOT_NAMESPACE, key: 'my-key' }]);
   });
 
-  test('keeps what no namespace may have in the key', () => {
+  test('leaves segments that are invalid in a namespace in the key', () => {
     expect(candidatesOf('config/shop,prod/url')).toEqual([
       { namespace: 'config', key: 'shop,prod/url' },
       { namespace: ROOT_NAMESPACE, key: 'config/shop,prod/url' },
     ]);
   });
 
-  test('is that of every entry it stands for', () => {
+  test('equals the path of each of its candidates', () => {
     const segment = fc.stringMatching(/^[a-z0-9._,-]{1,6}$/);
     fc.assert(
       fc.property(fc.array(segment, { minLength: 1, maxLength: 10 }), (segments) => {
@@ -36,7 +36,7 @@ describe('a path', () => {
     );
   });
 
-  test('is written to the longest namespace that exists, else to that of its first segment, else to the top', () => {
+  test('is written to the longest namespace that exists, else to that of its first segment, else to the root namespace', () => {
     const exists =
       (...names: readonly string[]) =>
       (namespace: string) =>
@@ -64,7 +64,7 @@ describe('a path', () => {
 });
 
 describe('a prefix', () => {
-  test('is one of the text, as in Consul: it covers neighbours with a longer name', () => {
+  test('matches as text, as in Consul, so it covers siblings with a longer name', () => {
     expect(rangeWithin('shop', 'shop')).toEqual({ namespace: 'shop', keyPrefix: '' });
     expect(rangeWithin('shop', 'shop-eu')).toEqual({ namespace: 'shop-eu', keyPrefix: '' });
     expect(rangeWithin('shop/', 'shop-eu')).toBeNull();
@@ -73,7 +73,7 @@ describe('a prefix', () => {
     expect(rangeWithin('sh', ROOT_NAMESPACE)).toEqual({ namespace: ROOT_NAMESPACE, keyPrefix: 'sh' });
   });
 
-  test('touches just the entries whose path begins with it', () => {
+  test('selects only the entries whose path begins with it', () => {
     const name = fc.record({
       namespace: fc.array(fc.constantFrom('a', 'ab', 'b'), { minLength: 1, maxLength: 3 }).map((segments) => segments.join('/')),
       key: fc.array(fc.constantFrom('a', 'ab', 'b'), { minLength: 1, maxLength: 2 }).map((segments) => segments.join('/')),

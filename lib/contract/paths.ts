@@ -40,8 +40,8 @@ export function pathFault(path: string): string | null {
 }
 
 /**
- * Returns the place for a path that has no entry yet: the longest existing namespace that contains it, or else a new namespace named after
- * the first segment. Therefore an ordinary tree is one namespace, with one order and one transaction.
+ * Returns the namespace and key for a path that has no entry yet: the longest existing namespace that contains it, or else a new namespace
+ * named after the first segment. Therefore an ordinary tree is one namespace, with one order and one transaction.
  *
  * @param exists whether a namespace with this name exists
  */

@@ -1,4 +1,4 @@
-/** Words the effect of a policy in the same way for the API, the command line and the console. */
+/** Describes the effect of a policy in the same way for the API, the command line and the console. */
 import { joinTruncated } from '../kernel/truncate.ts';
 import type { PatternMatch, PolicyChange } from './schemas/policies.ts';
 

@@ -5,7 +5,7 @@ import { type PolicyContent, isOwnKey, policyInForce } from './policy.ts';
 import { isSecretKey } from './secrets.ts';
 
 describe('a pattern', () => {
-  test('takes * within a segment, ** anywhere, and all else as it is', () => {
+  test('matches * within a segment, ** across segments, and everything else literally', () => {
     const matches = (pattern: string, texts: readonly string[]): readonly string[] => texts.filter((text) => matchesPattern(pattern, text));
     const keys = ['db/url', 'db/', 'db', 'db/a/url', 'xdb/url', 'a.b', 'axb', '𝄞'];
     expect(matches('db/*', keys)).toEqual(['db/url', 'db/']);
@@ -29,11 +29,11 @@ describe('a pattern', () => {
   });
 });
 
-describe('what is in force', () => {
+describe('the policy in force', () => {
   const inForce = (namespace: string, policies: Readonly<Record<string, PolicyContent>>) =>
     policyInForce(namespace, (path) => policies[path]);
 
-  test('is protection from every path above, unless that very policy makes an exception', () => {
+  test('inherits protection from every path above, unless the protecting policy makes an exception', () => {
     const policies = { '': { protected: true, except: ['shop/dev'] }, shop: { protected: true }, 'shop/dev': { protected: false } };
     expect(inForce('shop/prod', policies).protectedBy).toEqual(['shop', '']);
     expect(inForce('shop/dev/eu', policies).protectedBy).toEqual(['shop']);

@@ -1,6 +1,6 @@
 /**
- * All errors with which the API answers (RFC 9457). `retryable` means that the same request may succeed a little later. A write may be
- * repeated only with its idempotency key.
+ * All errors that the API returns (RFC 9457). `retryable` means that the same request may succeed a little later. A write may be repeated
+ * only with its idempotency key.
  */
 
 import { PROBLEM_PREFIX } from './problem-types.ts';

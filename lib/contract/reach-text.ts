@@ -1,4 +1,4 @@
-/** Words the reach of a change of shared values, for the console and the CLI. */
+/** Describes the reach of a change of shared values, for the console and the CLI. */
 import { countOf } from '../kernel/count-of.ts';
 import type { OriginChange, Reach } from './schemas/inheritance.ts';
 

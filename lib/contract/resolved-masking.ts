@@ -26,7 +26,7 @@ export class ResolvedMasking {
     this.#entries = groupBy(entries, ({ namespace }) => namespace);
   }
 
-  /** By the patterns of `namespace`, among the entries of `layer`. */
+  /** Returns the masks that the patterns of `namespace` yield for the entries of `layer`. */
   #among(namespace: string, layer: string): Masks {
     const entries = this.#entries.get(layer) ?? [];
     const name = `${namespace} ${layer}`;

@@ -1,13 +1,13 @@
 /** States and timings of restart permits, which the API and its clients share. */
 import { type Failure, failureText } from './instances.ts';
 
-/** What an instance says about its switch. The first three ask for a permit, and name the last response. The last three return it. */
+/** What an instance reports about its switch. The first three request a permit, and name the last response. The last three release it. */
 export const SWITCH_STATUSES = ['requested', 'waiting', 'held', 'switching', 'healthy', 'failed', 'cancelled'] as const;
 export type SwitchStatus = (typeof SWITCH_STATUSES)[number];
 
 /**
- * What an instance says about its program, apart from any switch. It is `unready` while it starts or after a failed check, and `failing`
- * once that is a verdict. `proven` means ready, and that the values of its start have worked.
+ * What an instance reports about its program, apart from any switch. It is `unready` while it starts or after a failed check, and `failing`
+ * once the failure is confirmed. `proven` means ready, and that the values of its start have worked.
  */
 export const AVAILABILITIES = ['unready', 'failing', 'ready', 'proven', 'stopped'] as const;
 export type Availability = (typeof AVAILABILITIES)[number];

@@ -42,11 +42,11 @@ type Values = readonly (string | null | undefined)[];
 interface Maskable {
   readonly key: string;
   readonly value?: Values[number];
-  /** For an inherited entry: what `isMarked` says in its source. */
+  /** For an inherited entry: what `isMarked` returns in its source. */
   readonly secret?: boolean | undefined;
 }
 
-/** Whether enough of a value is no words, as in hexadecimal and Base64 text. */
+/** Whether enough of a value does not consist of words, as in hexadecimal and Base64 text. */
 function looksRandom(value: string): boolean {
   const parts = value.slice(0, 256).split(/[-_./:,"{}[\]\s]+/);
   return parts.filter((part) => part.length > 2 && !WORDS.test(part)).join('').length >= RANDOM_CHARS_MIN;
@@ -65,7 +65,7 @@ export function hasCredential(value: string): boolean {
   return false;
 }
 
-/** What the nearest policy with a matching pattern says; null if no pattern matches. */
+/** Whether the nearest policy with a matching pattern marks the key as secret; null if no pattern matches. */
 export function isMarked(policy: Masks, key: string): boolean | null {
   if (isRestrictedKey(policy, key)) return true;
   const patterns = patternsOfKey(policy, 'secret', key);

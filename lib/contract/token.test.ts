@@ -40,11 +40,11 @@ describe('parseToken', () => {
       '9223372036854775807:9223372036854775807',
       { history: null, group: 'default', term: 9223372036854775807n, index: 9223372036854775807n },
     ],
-  ])('takes %s', (text, element) => {
+  ])('accepts %s', (text, element) => {
     expect(parseToken(text)).toEqual([element]);
   });
 
-  test('takes white space around commas', () => {
+  test('accepts white space around commas', () => {
     expect(parseToken('5:42 \t,\t payments=3:17,b=1:1')).toHaveLength(3);
   });
 
@@ -88,7 +88,7 @@ describe('parseToken', () => {
     expect({ element: fault.element, offset: fault.offset }).toEqual({ element, offset });
   });
 
-  test('takes 64 elements and refuses 65', () => {
+  test('accepts 64 elements and refuses 65', () => {
     expect(parseToken(many(64))).toHaveLength(64);
     expect(faultOf(many(65))).toMatchObject({ kind: 'too-large', element: 64 });
   });

@@ -11,7 +11,7 @@
 
 /** The group that every cluster has; an element without a group belongs to it. */
 export const DEFAULT_GROUP = 'default';
-/** Reserved group name: `registry=0:EPOCH` names the epoch of the routing that an answer is based on. Its term is always 0. */
+/** Reserved group name: `registry=0:EPOCH` names the epoch of the routing that a response is based on. Its term is always 0. */
 export const REGISTRY_GROUP = 'registry';
 export const TOKEN_ELEMENTS_MAX = 64;
 export const TOKEN_BYTES_MAX = 4096;

@@ -1,6 +1,6 @@
 /**
- * An invariant is broken. This is a bug in Confman, never the fault of a caller. It stops the Raft group, or leads to an answer with status
- * 500.
+ * An invariant is broken. This is a bug in Confman, never the fault of a caller. It stops the Raft group, or leads to a response with
+ * status 500.
  */
 export class InvariantError extends Error {
   override readonly name = 'InvariantError';

@@ -9,7 +9,7 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.record({ do: fc.constant('clear' as const), key }) },
 );
 
-test('holds what a Map would', () => {
+test('behaves like a Map', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 600 }), (steps) => {
       const [map, model] = [new NumberMap<number>(), new Map<number, number>()];
@@ -32,7 +32,7 @@ test('holds what a Map would', () => {
   );
 });
 
-test('keeps a run of numbers that moves on in the same places', () => {
+test('reuses its slots for a sliding window of keys', () => {
   const map = new NumberMap<number>();
   for (let last = 0; last < 100_000; last += 1) {
     map.set(last, last);

@@ -2,7 +2,7 @@ import { getEventListeners } from 'node:events';
 import { expect, test } from 'vitest';
 import { linkedSignal, listenersOf, onAbort } from './on-abort.ts';
 
-test('calls everybody back who still listens, through one listener', () => {
+test('calls every callback that is still registered, through one listener', () => {
   const controller = new AbortController();
   const called: number[] = [];
   const stops = Array.from({ length: 50 }, (_, number) => onAbort(controller.signal, () => called.push(number)));
@@ -12,7 +12,7 @@ test('calls everybody back who still listens, through one listener', () => {
   expect(called).toEqual([0, 1]);
 });
 
-test('calls back at once when it is too late to listen', () => {
+test('calls back at once if the signal is already aborted', () => {
   let called = 0;
   onAbort(AbortSignal.abort(), () => called++)();
   expect(called).toBe(1);

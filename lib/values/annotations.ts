@@ -1,4 +1,4 @@
-/** Comments that an import reads: descriptions, and the marks (annotations, for users) that state keys, types and values. */
+/** Comments that an import reads: descriptions, and the annotations that state keys, types and values. */
 import { ENTRY_TYPES, type EntryType } from '../contract/model.ts';
 import { textFault } from '../contract/names.ts';
 import { isSecretKey } from '../contract/secrets.ts';
@@ -16,7 +16,7 @@ const ANY_MARK = /^\s*(?:#|;|\/\/) confman: (?=\{)/;
 const INVALID = `this annotation is ignored: it must be a JSON object, and its type one of ${ENTRY_TYPES.join(', ')}`;
 const MISPLACED = 'this annotation is ignored, because the line below it does not set its key: move, correct or delete it';
 
-/** A comment about the line below it. It contains the value only if the line alone would not bring it back. */
+/** A comment about the line below it. It contains the value only if the line alone would not reproduce it. */
 export interface Mark {
   readonly key?: string | undefined;
   /** Name of the variable, if it does not follow from the key. */
@@ -27,8 +27,8 @@ export interface Mark {
 }
 
 /**
- * Writes the comments above an entry. A description goes into the mark if plain comments would not bring it back. Every mark has the key,
- * so that it cannot pass to another line when the file is edited.
+ * Writes the comments above an entry. A description goes into the annotation if plain comments would not reproduce it. Every annotation has
+ * the key, so that it cannot attach to another line when the file is edited.
  */
 export function writeComments(key: string, fields: Mark, description = ''): string {
   const lines = description.split('\n').map((line) => `# ${line}`);
@@ -46,7 +46,7 @@ function inAscii(json: string): string {
 /** The line that follows comments. */
 interface Below {
   readonly line: number;
-  /** Whether this line sets the key of a mark. */
+  /** Whether this line sets the key of an annotation. */
   readonly sets: (key: string, mark: Mark) => boolean;
   readonly onNote: OnNote | undefined;
 }
@@ -74,7 +74,7 @@ export function readComments(lines: readonly string[], below?: Below): Mark {
   return { ...mark, description: mark.description ?? (isUsable ? description : undefined) };
 }
 
-/** Applies the types that marks state, in formats whose readers skip comments. */
+/** Applies the types that annotations state, in formats whose parsers skip comments. */
 export function withMarkedTypes(entries: readonly ParsedEntry[], text: string, onNote: OnNote): readonly ParsedEntry[] {
   if (!text.includes(' confman: {')) return entries;
   const lines = text.split('\n');
@@ -89,7 +89,7 @@ export function withMarkedTypes(entries: readonly ParsedEntry[], text: string, o
   });
 }
 
-/** Parses the JSON of a mark; null if it is not valid. */
+/** Parses the JSON of an annotation; null if it is not valid. */
 function readMark(json: string): Mark | null {
   try {
     const { key, name, type, value, description } = JSON.parse(json) as { readonly [field in keyof Mark]?: unknown };

@@ -7,7 +7,7 @@ const utf16 = (text: string, bigEndian = false): Uint8Array => {
   return bigEndian ? bytes.swap16() : bytes;
 };
 
-test('UTF-8 comes back to the letter', () => {
+test('UTF-8 round-trips exactly', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'grapheme' }), fc.boolean(), (text, marked) => {
       const whole = marked ? `\ufeff${text}` : text;
@@ -16,7 +16,7 @@ test('UTF-8 comes back to the letter', () => {
   );
 });
 
-test('UTF-16 is read where its mark proves it', () => {
+test('UTF-16 is decoded if it has a byte order mark', () => {
   for (const bigEndian of [false, true])
     expect(decodeText(utf16('\ufeffPORT=8080\r\n', bigEndian))).toEqual({
       text: 'PORT=8080\r\n',
@@ -39,6 +39,6 @@ test.each([
   ],
   ['a picture', Uint8Array.of(0x89, 0x50, 0x4e, 0x47, 0x0d), 'it is a PNG picture, not text: encode it first, for example as base64'],
   ['other bytes', Uint8Array.of(0x61, 0x00, 0xff, 0x01), 'it is not text: encode it first, for example as base64'],
-])('%s is refused with the cause and the mend', (_what, bytes, detail) => {
+])('%s is refused with the cause and the remedy', (_what, bytes, detail) => {
   expect(decodeText(bytes)).toEqual({ text: null, fault: detail });
 });

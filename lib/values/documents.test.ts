@@ -10,7 +10,7 @@ describe('documents', () => {
     type: fc.constantFrom('text', 'json', 'yaml', 'number', 'boolean'),
   });
 
-  test.each(TRANSFER_FORMATS)('come back to the letter as %s', async (format) => {
+  test.each(TRANSFER_FORMATS)('round-trip exactly as %s', async (format) => {
     await fc.assert(
       fc.asyncProperty(fc.array(parsed, { maxLength: 6 }), async (entries) => {
         expect(await parseDocument(format, writeDocument(format, 'shop/prod', entries))).toMatchObject({ kind: 'entries', entries });
@@ -74,7 +74,7 @@ describe('documents', () => {
         expect(await parseDocument(format, text.replaceAll('\n', end))).toEqual(await parseDocument(format, text));
   });
 
-  test('of YAML that earlier exports have written come back', async () => {
+  test('of YAML that earlier exports have written are still read', async () => {
     const text =
       'confman: 1\nnamespace: shop\nentries:\n  - key: a\n    type: text\n    value: NO\n  - key: b\n    type: json\n    value: |\n      {}\n';
     expect(await parseDocument('yaml', text)).toMatchObject({
@@ -110,7 +110,7 @@ describe('documents', () => {
     ['a.PROPERTIES', 'properties'],
     ['a.toml', 'toml'],
     ['a.xml', null],
-  ])('have their form by name: %s', (name, format) => {
+  ])('get their format from the file name: %s', (name, format) => {
     expect(formatOfName(name)).toBe(format);
   });
 });

@@ -65,7 +65,7 @@ export function formatOfText(text: string): TransferFormat | null {
   const first = content.split(/[\r\n]+/).find((line) => !/^\s*(?:[#!;]|$)/.test(line)) ?? '';
   if (isSection(first)) return 'properties';
   if (/^\s*[{[]/.test(first)) return 'json';
-  // A value in quotes is none of Java properties, which have no quotes. Variables of Terraform begin in this way.
+  // A quoted value rules out Java properties, which have no quotes. Variables of Terraform begin in this way.
   if (/^\s*(?:export\s+)?[A-Za-z_]\w*(?:=|\s*=\s*["'])/.test(first))
     return DOTTED_NAME.test(text) && !IN_QUOTES.test(text) ? 'properties' : 'env';
   return /^\s*[\w./-]+\s*=/.test(first) ? 'properties' : null;
@@ -77,7 +77,7 @@ export function formatOfExport(text: string): 'json' | 'yaml' | null {
   return /^confman: \d+\r?\nnamespace: /.test(text) ? 'yaml' : null;
 }
 
-/** Says why a document is not to be imported, however well it parses; null if it is. An export may hold encrypted files as values. */
+/** Returns why a document must not be imported, even if it parses; null if it may be. An export may hold encrypted files as values. */
 export function documentFault(source: string, parsed: Parsed): string | null {
   const fault = unreadableFile(source);
   if (fault === null || parsed.kind === 'fault') return fault;
@@ -193,7 +193,7 @@ async function parseYaml(text: string, shape: Shape, onNote: OnNote): Promise<Pa
   return fromExport(content) ?? (await fromAnswer(content, text, onNote)) ?? { kind: 'entries', entries };
 }
 
-/** Parses the answer of another system, each setting with its path; null if the content is not one. */
+/** Parses the API output of another system, each setting with its path; null if the content is not one. */
 async function fromAnswer(content: unknown, text: string, onNote: OnNote): Promise<Parsed | null> {
   if (typeof content !== 'object' || content === null) return null;
   const { readAnswer } = await import('./importers/api-output.ts');

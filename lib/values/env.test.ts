@@ -16,7 +16,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 const values = (text: string): Record<string, string> => Object.fromEntries(readEnv(text).map(({ key, value }) => [key, value]));
 
 describe('reading .env', () => {
-  test('takes values as shells and dotenv do', () => {
+  test('parses values as shells and dotenv do', () => {
     const text = [
       '# a comment',
       'export PLAIN=as it is # said',
@@ -65,7 +65,7 @@ describe('reading .env', () => {
     expect(values(text.replaceAll('\n', '\r\n'))).toEqual(expected);
   });
 
-  test('puts in what the lines above have set, except between single quotes', () => {
+  test('expands variables that the lines above have set, except between single quotes', () => {
     const text = [
       'APP=shop',
       'NONE=',
@@ -92,11 +92,11 @@ describe('reading .env', () => {
     });
   });
 
-  test('passes over what only shells need', () => {
+  test('skips syntax that only shells need', () => {
     expect(values('A="x";\nexport A B # both\nB=\'y\' ;\nexport C=z\n')).toEqual({ A: 'x', B: 'y', C: 'z' });
   });
 
-  test('ends a folder at its last backslash, whatever comes below', () => {
+  test('ends a quoted Windows path at its last backslash, whatever follows', () => {
     expect(values('A="C:\\logs\\"\nB="x"\n')).toEqual({ A: 'C:\\logs\\', B: 'x' });
     expect(values("A='C:\\logs\\'\nB='x' # it's\n")).toEqual({ A: 'C:\\logs\\', B: 'x' });
   });
@@ -108,7 +108,7 @@ describe('reading .env', () => {
     ['A="x" y', 'line 1 continues after the quote that closes its value'],
     ['A="x"&y', 'line 1 continues after the quote that closes its value'],
     ['A="x"#y', 'line 1 continues after the quote that closes its value'],
-  ])('says which line cannot be read: %j', (text, message) => {
+  ])('reports which line cannot be read: %j', (text, message) => {
     expect(() => readEnv(text)).toThrow(message);
   });
 
@@ -119,7 +119,7 @@ describe('reading .env', () => {
     ]);
   });
 
-  test('believes the line where somebody has edited it', () => {
+  test('prefers an edited line to its annotation', () => {
     const text = writeEnv([{ key: 'A', type: 'text', value: 'a\r\nb' }]);
     expect(readEnv(text)[0]?.value).toBe('a\r\nb');
     expect(readEnv(text.replace("b'", "c'"))[0]?.value).toBe('a\nc');
@@ -154,7 +154,7 @@ describe('writing .env', () => {
     fc.string({ unit: 'grapheme' }).map((text) => text.replaceAll(/\p{Cc}/gu, '')),
   );
 
-  test('is read as the same text by bash, Node.js and dotenv, except where it says so', () => {
+  test('is read as the same text by bash, Node.js and dotenv, except where it has a warning', () => {
     const all = fc.sample(value, { numRuns: 300, seed: 7 }).map((text, at) => ({ key: `V${at}`, type: 'text' as const, value: text }));
     const text = writeEnv(all);
     const file = join(directory, 'all.env');
@@ -181,7 +181,7 @@ describe('writing .env', () => {
     expect(said('Node.js').size).toBeLessThan(all.length / 5);
   });
 
-  test('comes back to the letter', () => {
+  test('round-trips exactly', () => {
     const entry = fc.record({
       key: fc.string({ minLength: 1, unit: 'grapheme' }),
       value: fc.oneof(value, fc.string({ unit: character }), fc.stringMatching(/^[\\'"\r\n$ `#]*$/)),

@@ -32,7 +32,7 @@ export function readEnv(source: string, onNote?: OnNote): readonly ParsedEntry[]
     let end = endOfLine(text, at);
     const first = text.slice(at, end);
     if (/^\s*(?:#|$)/.test(first)) comments.push(first);
-    // An empty comment keeps the distance between a mark and its line.
+    // An empty comment keeps the distance between an annotation and its line.
     else if (EXPORT.test(first)) comments.push('#');
     else {
       const name = lengthOf(NAME, text, at);

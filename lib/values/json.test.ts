@@ -45,17 +45,17 @@ describe('reading JSON', () => {
     ['"a\\x"', 2, 'JSON has no such escape'],
     ['"a', 2, 'the string is not closed'],
     ['1 2', 2, 'nothing may follow the value'],
-  ])('says where %j ends to be JSON, and why', (text, offset, detail) => {
+  ])('reports where %j stops being JSON, and why', (text, offset, detail) => {
     expect(readJson(text)).toEqual({ offset, detail });
   });
 
-  test('bears any depth', () => {
+  test('handles any depth', () => {
     expect(readJson('['.repeat(200_000))).toMatchObject({ offset: 200_000 });
     expect(formatJson(`${'['.repeat(5_000)}${']'.repeat(5_000)}`)?.length).toBeLessThan(5_000 * 2 * 205);
   });
 });
 
-describe('laying JSON out', () => {
+describe('formatting JSON', () => {
   test('changes white space and nothing else', () => {
     expect(formatJson('{"a":1e400,"b":1.0,"c":1.10,"id":12345678901234567890}')).toBe(
       '{\n  "a": 1e400,\n  "b": 1.0,\n  "c": 1.10,\n  "id": 12345678901234567890\n}\n',
@@ -75,7 +75,7 @@ describe('laying JSON out', () => {
     );
   });
 
-  test('takes members apart by their source', () => {
+  test('splits members by their source text', () => {
     expect(jsonMembers(' {"a": {"b": [1, 2]}, "\\u0061": 1.10 }')).toMatchObject([
       { name: 'a', value: '{"b": [1, 2]}' },
       { name: 'a', value: '1.10' },

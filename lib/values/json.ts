@@ -38,7 +38,7 @@ const STRING_OR_LAST_COMMA = /"[^"\\]*(?:\\[^][^"\\]*)*"|,(?=\s*[\]}])/g;
 
 /**
  * Replaces comments, and commas after the last item, by spaces. .NET and many tools allow them in their settings. Everything else keeps its
- * place.
+ * offset.
  */
 export function withoutComments(text: string): string {
   const blank = (found: string): string => (found.startsWith('"') ? found : found.replaceAll(/[^\r\n]/g, ' '));

@@ -29,7 +29,7 @@ interface Field {
 
 const textOf = (node: unknown): string => (isScalar(node) ? (typeof node.value === 'string' ? node.value : (node.source ?? '')) : '');
 
-/** Returns null for anything but JSON and YAML. Both are read as YAML, which keeps the place of every field. */
+/** Returns null for anything but JSON and YAML. Both are read as YAML, which keeps the position of every field. */
 function fieldsOf(type: EntryType, value: string): readonly Field[] | null {
   const documents = (type === 'json' || type === 'yaml') && value.length <= CHARS_MAX ? composeYaml(value) : null;
   if (documents === null || isFault(documents)) return null;

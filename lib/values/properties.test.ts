@@ -35,7 +35,7 @@ test('properties are read as Java reads them', () => {
   expect(() => readProperties('a=1\npath=C:\\users')).toThrow('line 2 has \\u without four hexadecimal digits');
 });
 
-test('properties come back to the letter, in letters of ASCII', () => {
+test('properties round-trip exactly, in ASCII', () => {
   const entry = fc.record({
     key: fc.string({ minLength: 1, unit: character }),
     value: fc.oneof(fc.string({ unit: character }), fc.stringMatching(/^[ \\=:#!\t\n]*$/)),

@@ -10,7 +10,7 @@ const ENCRYPTED: readonly (readonly [tool: string, ...marks: RegExp[]])[] = [
   ['OpenPGP', /^-----BEGIN PGP MESSAGE-----/],
 ];
 
-/** Says why a file is not the configuration itself; null if it is. */
+/** Returns why a file is not the configuration itself; null if it is. */
 export function unreadableFile(text: string): string | null {
   if (text.startsWith(LFS_POINTER)) return 'it is only a pointer of Git LFS: run "git lfs pull" first';
   const [tool] = ENCRYPTED.find(([, ...marks]) => marks.every((mark) => mark.test(text))) ?? [];

@@ -7,7 +7,7 @@ const place = (type: EntryType, value: string): string => {
   return fault === null ? 'valid' : `${fault.line}:${fault.column}`;
 };
 
-describe('valueFault', () => {
+describe('valueViolation', () => {
   test.each<[EntryType, string]>([
     ['text', ''],
     ['text', '{not json'],
@@ -27,7 +27,7 @@ describe('valueFault', () => {
     ['number', '123456789012345678901234567890'],
     ['boolean', 'true'],
     ['boolean', 'false'],
-  ])('takes %s %j', (type, value) => {
+  ])('accepts %s %j', (type, value) => {
     expect(valueFault(type, value)).toBeNull();
   });
 
@@ -111,11 +111,11 @@ describe('valueFault', () => {
     ['flow', '['.repeat(20_000)],
     ['blocks', Array.from({ length: 1_000 }, (_, level) => `${' '.repeat(level)}a:`).join('\n')],
     ['lists', `${'- '.repeat(20_000)}x`],
-  ])('refuses deep nesting of %s in words of its own, before anything recurses into it', (_what, value) => {
+  ])('refuses deep nesting of %s with its own message, before anything recurses into it', (_what, value) => {
     expect(valueFault('yaml', value)?.detail).toBe('it is nested too deeply: at most 100 levels');
   });
 
-  test('judges thousands of keys in one map in no time that grows with their square', () => {
+  test('validates thousands of keys in one map in less than quadratic time', () => {
     const many = Array.from({ length: 20_000 }, (_, at) => `key${at}: ${at}`).join('\n');
     expect(valueFault('yaml', many)).toBeNull();
     expect(place('yaml', `${many}\nkey7: 1`)).toBe('20001:1');

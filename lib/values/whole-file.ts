@@ -1,4 +1,4 @@
-/** Recognises texts that are no single list of names and values, and says why no entries can be taken from them. */
+/** Recognises texts that are not a single list of names and values, and says why no entries can be taken from them. */
 import { faultAt } from './fault.ts';
 
 const ADVICE = 'import it as a file, which stays as it is';

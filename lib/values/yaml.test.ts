@@ -52,8 +52,8 @@ const layouts = fc.record({
   collectionStyle: fc.constantFrom('any' as const, 'flow' as const),
 });
 
-describe('laying YAML out', () => {
-  test('moves lines and closes gaps', () => {
+describe('formatting YAML', () => {
+  test('re-indents lines and collapses spaces', () => {
     const text = [
       '# top',
       'a:   1   # why',
@@ -145,7 +145,7 @@ describe('entries of YAML', () => {
     ]);
   });
 
-  test('keep tags, and take in what merge keys and aliases bring', () => {
+  test('keep tags, and resolve merge keys and aliases', () => {
     expect(entries('p: !vault secret/db\ns: !!str 12\n')).toEqual([
       ['p', 'yaml', '!vault secret/db'],
       ['s', 'text', '12'],
@@ -161,7 +161,7 @@ describe('entries of YAML', () => {
     ]);
   });
 
-  test('are found among hundreds of aliases, and refused where these make too much', () => {
+  test('are found among hundreds of aliases, and refused if these expand too far', () => {
     const many = `a: &a {x: 1}\nb: [${'*a, '.repeat(5000)}*a]\n`;
     expect(entries(many)).toHaveLength(2);
     const deep = Array.from({ length: 200 }, (_, at) => `k${at}: &k${at} {x: ${at === 0 ? 1 : `*k${at - 1}`}}`).join('\n');
@@ -176,7 +176,7 @@ describe('entries of YAML', () => {
     expect([yamlEntries('- a\n'), yamlEntries(''), yamlEntries('a: [')]).toMatchObject([null, null, { line: 1 }]);
   });
 
-  test('mean together what the document means', () => {
+  test('together have the same meaning as the document', () => {
     fc.assert(
       fc.property(data.map, layouts, (value, layout) => {
         const text = stringify(value, layout);

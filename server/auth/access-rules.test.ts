@@ -33,11 +33,11 @@ describe('a rule', () => {
     [{ claim: 'sub', startsWith: 'repo:acme/shop-evil:' }, false],
     [{ claim: 'absent', is: 'x' }, false],
     [{ claim: 'constructor', startsWith: 'f:' }, false],
-  ])('with %o fits: %s', (condition, wanted) => {
+  ])('with %o matches: %s', (condition, wanted) => {
     expect(fits(rule([condition]), issuer, claims)).toBe(wanted);
   });
 
-  test('wants all its conditions, and its issuer to the letter', () => {
+  test('requires all its conditions, and the exact issuer', () => {
     const both = rule([
       { claim: 'team', is: 'one' },
       { claim: 'groups', is: 'nobody' },
@@ -47,7 +47,7 @@ describe('a rule', () => {
     expect(fits(both, `${issuer}/`, { ...claims, groups: 'nobody' })).toBe(false);
   });
 
-  test.each(['email', '/email'])('takes an e-mail address only from a provider that has verified it (%s)', (claim) => {
+  test.each(['email', '/email'])('accepts an e-mail address only from a provider that has verified it (%s)', (claim) => {
     const byAddress = rule([{ claim, is: 'ann@example.com' }]);
     expect([undefined, false, 'true', true].map((verified) => fits(byAddress, issuer, { ...claims, email_verified: verified }))).toEqual([
       false,
@@ -70,12 +70,12 @@ describe('a rule', () => {
   });
 });
 
-test('looks into claims without falling into what objects inherit', () => {
+test('looks up claims without reading inherited properties', () => {
   expect(claimOf({ a: { b: null } }, '/a/b/c')).toBeUndefined();
   expect([claimOf({}, '__proto__'), claimOf({}, '/__proto__/toString'), claimOf({ '': 1 }, '/')]).toEqual([undefined, undefined, 1]);
 });
 
-test('several rules add up, each in its own place', () => {
+test('several rules add up, each in its own scope', () => {
   const rules = [
     rule([{ claim: 'team', is: 'shop' }], { role: 'admin' }),
     rule([{ claim: 'team', is: 'shop' }], { role: 'viewer', namespaces: undefined }),

@@ -1,4 +1,4 @@
-/** Turns what an issuer says about somebody into grants, by the access rules of the cluster. */
+/** Turns an issuer's claims about somebody into grants, by the access rules of the cluster. */
 import type { AccessCondition, AccessRule } from '../../lib/contract/schemas/people.ts';
 import { type Grant, revealField } from './principal.ts';
 import { LOCAL_ISSUER } from '../../lib/contract/users.ts';
@@ -7,7 +7,7 @@ import { conditionText } from '../../lib/contract/conditions.ts';
 /** Claims of a token, as its issuer wrote them. */
 export type Claims = Readonly<Record<string, unknown>>;
 
-/** Grants of all rules that fit these claims of `issuer`. Without a grant there is no access. */
+/** Grants of all rules that match these claims of `issuer`. Without a grant there is no access. */
 export function grantsOf(rules: readonly AccessRule[], issuer: string, claims: Claims): readonly Grant[] {
   return rules.filter((rule) => fits(rule, issuer, claims)).map(grantOf);
 }

@@ -43,7 +43,7 @@ describe('SessionSealer', () => {
     expect(later.open('a', later.seal('a', claims))).toEqual(claims);
   });
 
-  test('never seals twice alike, and shows nothing of what is inside', () => {
+  test('never produces the same cookie twice, and reveals nothing of its content', () => {
     const [one, other] = [sealer.seal('a', claims), sealer.seal('a', claims)];
     expect(one).not.toBe(other);
     expect(Buffer.from(one, 'base64url').toString('latin1')).not.toContain('key_1');
@@ -58,7 +58,7 @@ test('finds a cookie by its whole name', () => {
 });
 
 describe('SignInLimit', () => {
-  test('holds an address after ten failures within a minute, and no other', () => {
+  test('blocks an address after ten failures within a minute, and no other', () => {
     const limit = new SignInLimit();
     for (let at = 0; at < 10; at += 1) {
       expect(limit.waitMs('a', at)).toBe(0);
@@ -73,7 +73,7 @@ describe('SignInLimit', () => {
     expect(limit.waitMs('a', 60_000)).toBe(0);
   });
 
-  test('takes all addresses of an IPv6 network for one, and IPv4 as it is however it is written', () => {
+  test('counts all addresses of an IPv6 network as one, and an IPv4 address as itself in any notation', () => {
     expect(sourceOf('2001:db8:1:2:3:4:5:6')).toBe(sourceOf('2001:0db8:1:2::ffff'));
     expect(sourceOf('2001:db8:1:2::1')).not.toBe(sourceOf('2001:db8:1:3::1'));
     expect(sourceOf('::ffff:10.0.0.1')).toBe('10.0.0.1');
@@ -84,7 +84,7 @@ describe('SignInLimit', () => {
     expect(limit.waitMs('2001:db8::ffff', 0)).toBe(60_000);
   });
 
-  test('holds everybody when failures come from everywhere', () => {
+  test('blocks everybody when failures come from everywhere', () => {
     const limit = new SignInLimit();
     for (let at = 0; at < 200; at += 1) limit.failed(`address ${at}`, 1000);
     expect(limit.waitMs('new', 1000)).toBe(60_000);
@@ -101,11 +101,11 @@ test.each([
   [undefined, 'n1:6100', [], false],
   ['https://console.example', 'n1:6100', ['https://console.example'], true],
   ['http://console.example', 'n1:6100', ['https://console.example'], false],
-])('says of the origin %s at %s, allowed %j: %s', (origin, host, allowed, own) => {
+])('evaluates the origin %s at %s, allowed %j: %s', (origin, host, allowed, own) => {
   expect(isOwnOrigin({ origin, host, allowed })).toBe(own);
 });
 
-test('writes down the use of a key once in ten minutes', () => {
+test('records the use of a key once in ten minutes', () => {
   let wallMs = 0;
   const uses = new KeyUsage(() => wallMs);
   uses.record('a');

@@ -33,7 +33,7 @@ function keyOf(id: string, secret: string): ApiKeyRow {
   return row as unknown as ApiKeyRow;
 }
 
-test('takes each key of a connection for its own, however they take turns, and a revoked one no longer', () => {
+test('distinguishes keys that alternate on one connection, and refuses a revoked one', () => {
   const { table, authenticator } = withKeys();
   const connection = {};
   const [one, other] = ['confman_one', 'confman_other'];

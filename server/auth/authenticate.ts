@@ -35,7 +35,7 @@ export type Settled =
   | { readonly kind: 'missing' | 'invalid' | 'contradictory' | 'no-access'; readonly detail: string }
   /** The signing keys of the token's issuer cannot be fetched, so the token may well be valid. */
   | { readonly kind: 'issuer-unavailable'; readonly detail: string }
-  /** The cluster is being formed and this node has no keys yet, so it cannot judge any credentials. */
+  /** The cluster is being formed and this node has no keys yet, so it cannot validate any credentials. */
   | { readonly kind: 'unseeded'; readonly detail: string }
   /** The session began on another node, and this node has not applied the sign-in yet. */
   | { readonly kind: 'late'; readonly detail: string };
@@ -138,7 +138,7 @@ export class Authenticator {
     return this.#holderOf(row, 'bearer', expiryOf(row), applied);
   }
 
-  /** Checks again what a principal may do, for answers that last, such as streams. Returns null if it may no longer ask. */
+  /** Checks again what a principal may do, for long-lived responses such as streams. Returns null if it has lost its access. */
   refresh(principal: Principal): Principal | null {
     const { keyId, via, expiresAtMs, vouched, by } = principal;
     if (expiresAtMs !== null && expiresAtMs <= this.#options.wallMs()) return null;

@@ -10,7 +10,7 @@ import { isTrustworthyUrl } from './trustworthy-url.ts';
 
 /** Age at which keys are fetched again in the background. */
 const FRESH_MS = 10 * 60_000;
-/** Age up to which keys are used if the issuer does not answer. */
+/** Age up to which keys are used if the issuer does not respond. */
 const GOOD_MS = 24 * 3_600_000;
 /** Minimum time between two fetches, so that tokens with unknown key ids cannot cause more. */
 const AGAIN_MS = 30_000;

@@ -1,7 +1,7 @@
 /**
- * Proofs for a node that joins: it proves to another node's public port that it knows the cluster secret, and the answer proves the same.
- * The answer only lists the addresses of the peer ports. Everything that matters happens there, after the handshake of `server/peers`.
- * Somebody who replays a question gets the same list and changes nothing.
+ * Proofs for a node that joins: it proves to another node's public port that it knows the cluster secret, and the response proves the same.
+ * The response only lists the addresses of the peer ports. Everything that matters happens there, after the handshake of `server/peers`.
+ * Somebody who replays a request gets the same list and changes nothing.
  */
 import { createHmac, hkdfSync, timingSafeEqual } from 'node:crypto';
 
@@ -15,7 +15,7 @@ export function questionProof(key: Uint8Array, question: { readonly id: string; 
   return proof(key, 'question', [question.id, question.nonce]);
 }
 
-/** Proof of the answering node. It covers the nonce, so an earlier answer cannot be used again. */
+/** Proof of the responding node. It covers the nonce, so an earlier response cannot be replayed. */
 export function answerProof(
   key: Uint8Array,
   nonce: string,

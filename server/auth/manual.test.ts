@@ -9,7 +9,7 @@ const manual = ['authentication', 'workload-identity']
   .map((page) => readFileSync(new URL(`../../docs/operating/${page}.md`, import.meta.url), 'utf8'))
   .join('\n');
 
-test('the issuers of the manual can be trusted beside its settings for people, and its rules are of them', () => {
+test('the issuers of the manual can be trusted beside its settings for people, and its rules name those issuers', () => {
   const clientId = /^ +oidc-client-id: (.+)$/m.exec(manual)?.[1] ?? '';
   expect(clientId).not.toBe('');
   const issuers = parseTrustedIssuers(/^ {4}\[\n[^]*?^ {4}\]$/m.exec(manual)?.[0] ?? '', clientId).map(({ issuer }) => issuer);

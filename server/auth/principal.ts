@@ -24,7 +24,7 @@ export interface Principal {
   /** Namespace prefixes of all grants together; null for all namespaces. */
   readonly scope: readonly string[] | null;
   readonly via: 'bearer' | 'cookie';
-  /** Issuer and claims of a workload, so that it can be judged again when the rules change. */
+  /** Issuer and claims of a workload, so that it can be evaluated again when the rules change. */
   readonly vouched?: { readonly issuer: string; readonly claims: Claims } | undefined;
   /** Whether the issuer and signing key of a workload token are still trusted. Only the node that verified the token has it. */
   readonly isTrusted?: (() => boolean) | undefined;
@@ -106,7 +106,7 @@ export function summaryOf(grants: readonly Grant[]): Grant {
   return { role, scope: [...new Set(grants.flatMap(({ scope }) => scope ?? []))] };
 }
 
-/** Encodes a principal for the node that will answer the request instead of this one. */
+/** Encodes a principal for the node that will handle the request instead of this one. */
 export function encodePrincipal(principal: Principal): string {
   return JSON.stringify(principal);
 }

@@ -1,4 +1,6 @@
-/** A sign-in failed. `unavailable`: the provider does not answer. `refused`: the provider, or a check of its answer, rejects the person. */
+/**
+ * A sign-in failed. `unavailable`: the provider does not respond. `refused`: the provider, or a check of its response, rejects the person.
+ */
 export class ProviderError extends Error {
   override readonly name = 'ProviderError';
   readonly kind: 'unavailable' | 'refused';

@@ -1,4 +1,4 @@
-/** Checks that a provider's answer counts only if it is authentic, current and meant for this client. */
+/** Checks that a provider's response counts only if it is authentic, current and meant for this client. */
 import { SignJWT } from 'jose';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Provider, type Vouched } from './provider.ts';
@@ -46,7 +46,7 @@ async function symmetric(payload: Readonly<Record<string, unknown>>): Promise<st
 
 const encode = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url');
 
-test('takes an ID token whose times are off by what clocks differ in', async () => {
+test('accepts an ID token whose times are off by a tolerable clock skew', async () => {
   for (const more of [{}, { exp: seconds() - 50 }, { iat: seconds() + 50, nbf: seconds() + 50 }])
     expect(await signIn(await issuer.token(claims(more)))).toEqual({
       issuer: issuer.url,
@@ -56,13 +56,13 @@ test('takes an ID token whose times are off by what clocks differ in', async () 
     });
 });
 
-test('finds the keys that the provider has exchanged, at once', async () => {
+test('finds the keys that the provider has rotated, at once', async () => {
   await signIn(await issuer.token(claims()));
   await issuer.rotate();
   expect(await signIn(await issuer.token(claims()))).toMatchObject({ subject: 'ann' });
 });
 
-test('sends nobody to a provider that has stopped answering since the last sign-in', async () => {
+test('sends nobody to a provider that has stopped responding since the last sign-in', async () => {
   expect(await provider.begin(CALLBACK, SECRETS)).toContain(`${issuer.url}/authorize`);
   issuer.isDown = true;
   laterMs = 6_000;

@@ -10,14 +10,14 @@ import { type Claims, claimOf } from './access-rules.ts';
 import { ProviderError } from './provider-error.ts';
 import { fetchFromIssuer } from './outbound.ts';
 
-/** Time after which a provider without an answer counts as down. */
+/** Time after which a provider without a response counts as down. */
 const ANSWER_SECONDS_MAX = 10;
 /** Longest time for which managing access rules waits for discovery. */
 const ISSUER_WAIT_MS = 3_000;
 const TOLERANCE_SECONDS = 60;
 /** Time for which the result of discovery is used when a browser comes back. */
 const FRESH_MS = 10 * 60_000;
-/** The same for a browser that is to go to the provider. A short time, so that nobody is sent to a provider that has stopped answering. */
+/** The same for a browser that is to go to the provider. A short time, so that nobody is sent to a provider that has stopped responding. */
 const FRESH_AT_START_MS = 5_000;
 /** Claims that describe the token and not the person. */
 const OF_TOKEN = new Set([
@@ -99,7 +99,7 @@ export class Provider {
     return this.#discovered?.metadata.issuer ?? null;
   }
 
-  /** URL to which the browser is sent to sign out at the provider as well; null if there is none, or the provider does not answer. */
+  /** URL to which the browser is sent to sign out at the provider as well; null if there is none, or the provider does not respond. */
   async signOutUrl(returnUrl: string, idToken: string | null): Promise<string | null> {
     try {
       const configuration = await this.#configuration();

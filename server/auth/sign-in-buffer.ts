@@ -1,5 +1,5 @@
 /**
- * Collects the sign-ins with API keys and the failed ones for the audit. They are written together now and then, because they are no
+ * Collects the sign-ins with API keys and the failed ones for the audit. They are written together now and then, because they are not
  * commands themselves.
  */
 import type { MonotonicMs } from '../clock/clock.ts';

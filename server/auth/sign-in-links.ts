@@ -21,7 +21,7 @@ export class SignInLinks {
     return { token, expiresAtMs };
   }
 
-  /** Uses a link up. Returns who asked for it; null if it is unknown, used or expired. */
+  /** Uses a link up. Returns who requested it; null if it is unknown, used or expired. */
   redeem(token: string, wallMs: WallMs): Principal | null {
     const hash = hashSecret(token);
     const link = this.#byHash.get(hash);

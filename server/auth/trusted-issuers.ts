@@ -25,10 +25,10 @@ export type TrustedIssuer = z.infer<typeof TrustedIssuer>;
 /** Issuers that give tokens to anybody who signs up. Without a `require` condition, the whole world could match a rule. */
 const PUBLIC_ISSUERS = ['https://token.actions.githubusercontent.com', 'https://gitlab.com', 'https://accounts.google.com'];
 
-/** Time between two looks at the file. */
+/** Time between two checks of the file. */
 const LOOK_MS = 5_000;
 
-/** Parses the file. @throws Error that names every fault */
+/** Parses the file. @throws Error that names every problem */
 export function parseTrustedIssuers(text: string, clientId: string | null): readonly TrustedIssuer[] {
   const issuers = z.array(TrustedIssuer).safeParse(JSON.parse(text));
   if (!issuers.success) throw new Error(issuers.error.issues.map(({ path, message }) => `/${path.join('/')}: ${message}`).join('; '));

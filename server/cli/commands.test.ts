@@ -69,7 +69,7 @@ describe('get and put', () => {
 });
 
 describe('other commands on entries', () => {
-  test('deletes keys, several of them at once, and namespaces only when told twice', async () => {
+  test('deletes keys, several of them at once, and namespaces only when confirmed', async () => {
     for (const key of ['a', 'b', 'c']) api.put('app', key, 'x');
     expect((await confman(['rm', 'app', 'a'])).code).toBe(0);
     expect((await confman(['rm', 'app', 'b', 'c', '-m', 'gone'])).code).toBe(0);
@@ -82,7 +82,7 @@ describe('other commands on entries', () => {
     expect(api.namespaces().includes('app')).toBe(false);
   });
 
-  test('lists, finds, tells history and differences', async () => {
+  test('lists, finds, and shows history and differences', async () => {
     for (let number = 0; number < 70; number++) api.put('app', `key-${String(number).padStart(2, '0')}`, `value ${number}`);
     api.put('app', 'key-00', 'value 0\nmore\n');
     expect((await confman(['ls'])).stdout.split('\n')[1]).toMatch(/^app +70 /);
@@ -125,7 +125,7 @@ describe('other commands on entries', () => {
     expect((await confman(['diff-env', 'staging', 'prod', 'nonsense'])).code).toBe(3);
   });
 
-  test('shows what values hold without obeying it', async () => {
+  test('prints values without letting the terminal interpret them', async () => {
     api.put('app', 'k', '\u001b[31mred\u001b[0m\u202e');
     const { stdout } = await confman(['ls', 'app', '--values']);
     expect(stdout).not.toContain('\u001b');
@@ -176,7 +176,7 @@ describe('how commands end', () => {
     ['forbidden', 6],
     ['invalid-value', 1],
     ['internal-error', 1],
-  ])('answers %s with %i', async (code, expected) => {
+  ])('on %s exits with %i', async (code, expected) => {
     // The time to wait is longer than any command would, so the request is not repeated.
     api.intercept = () => problem(code, {}, { 'retry-after': '3600' });
     const ended = await confman(['get', 'app', 'k']);
@@ -201,20 +201,20 @@ describe('how commands end', () => {
     [['history', 'app', 'k', '--limit', 'x']],
     [['token', 'set', '5:42']],
     [['completion', 'tcsh']],
-  ])('answers %j with 2, without asking anybody', async (argv) => {
+  ])('on %j exits with 2, without sending a request', async (argv) => {
     const ended = await confman(argv);
     expect(ended.code).toBe(2);
     expect(ended.stderr).not.toBe('');
     expect(api.server.asked).toEqual([]);
   });
 
-  test('says where nobody answers', async () => {
+  test('names the endpoint that does not respond', async () => {
     const ended = await bed.run(['get', 'app', 'k', '--endpoint', 'http://127.0.0.1:1', '--timeout', '150ms']);
     expect(ended.code).toBe(5);
     expect(ended.stderr).toContain('127.0.0.1:1');
   });
 
-  test('prints the problem itself where JSON was asked for', async () => {
+  test('prints the problem itself where JSON was requested', async () => {
     api.put('app', 'k', 'x');
     const ended = await confman(['get', 'app', 'absent', '-o', 'json']);
     expect(JSON.parse(ended.stderr)).toMatchObject({ code: 'entry-not-found', status: 404 });
@@ -241,7 +241,7 @@ describe('how commands end', () => {
 });
 
 describe('settings of commands', () => {
-  test('sends what the flags say of a read', async () => {
+  test('sends the read options that the flags set', async () => {
     api.put('app', 'k', 'x');
     await confman([
       'get',
@@ -312,7 +312,7 @@ describe('the version between calls', () => {
   const demanded = (): unknown => api.server.asked.at(-1)?.headers['x-confman-min-version'];
   const stateFile = (): string => join(bed.cwd, 'state', 'confman', 'tokens.json');
 
-  test('is demanded by the next command, and kept for its owner only', async () => {
+  test('is required by the next command, and stored for its owner only', async () => {
     await confman(['put', 'app', 'k', 'x']);
     expect(demanded()).toBeUndefined();
     await confman(['get', 'app', 'k']);
@@ -331,7 +331,7 @@ describe('the version between calls', () => {
     expect(demanded()).toBe('aaaaaaaa.00000001/1:3');
   });
 
-  test('does not meet that of another cluster', async () => {
+  test('is not mixed with that of another cluster', async () => {
     await confman(['put', 'app', 'k', 'x']);
     const other = await TestNode.start({ clusterId: 'bbbbbbbb' });
     other.put('app', 'k', 'y');
@@ -340,7 +340,7 @@ describe('the version between calls', () => {
     await other.stop();
   });
 
-  test('is dropped, said once and forgotten when the cluster was restored', async () => {
+  test('is dropped, reported once and forgotten when the cluster was restored', async () => {
     await confman(['put', 'app', 'k', 'x']);
     const restored = 'aaaaaaaa.00000002/9:9';
     api.intercept = ({ headers }) =>
@@ -354,7 +354,7 @@ describe('the version between calls', () => {
     expect((await confman(['token', 'show'])).stdout).toBe(`${restored}\n`);
   });
 
-  test('is dropped and said once when another cluster is behind all endpoints', async () => {
+  test('is dropped and reported once when another cluster is behind all endpoints', async () => {
     const second = await TestNode.start();
     for (const { url } of [api, second]) await confman(['put', 'app', 'k', 'x', '--endpoint', url]);
     const token = { 'x-confman-token': 'bbbbbbbb.00000001/9:9' };
@@ -378,7 +378,7 @@ describe('the version between calls', () => {
     expect((await confman(['token', 'show'])).stdout).toBe('aaaaaaaa.00000001/1:3\n');
   });
 
-  test('is left alone when a later version has kept it', async () => {
+  test('is left alone when a later version has stored it', async () => {
     await confman(['put', 'app', 'k', 'x']);
     const later = readFileSync(stateFile(), 'utf8').replace('"format": 1', '"format": 2');
     writeFileSync(stateFile(), later);

@@ -60,7 +60,7 @@ export async function resolveClientSettings(flags: Flags, io: Io): Promise<Resol
   return resolveSettings(clientTable, { flags, env: io.env, parseYaml, otherNames: allSettingNames });
 }
 
-/** Name of a long-running reader in the console's list of readers. */
+/** Name of a long-running subscriber in the console's list of readers. */
 export interface Reader {
   readonly name: string;
 }
@@ -132,7 +132,7 @@ export async function connect({ flags, io, kind }: Pick<Run, 'flags' | 'io' | 'k
       try {
         await state.save(after, met, lost, isReplaced ? endpoints : []);
       } catch (error) {
-        // Long-running readers have state of their own, and warn about that.
+        // Long-running subscribers have state of their own, and warn about that.
         if (reader !== null) return;
         const reason = error instanceof Error ? error.message : String(error);
         const advice = error instanceof Error && 'code' in error ? '; set XDG_STATE_HOME to a writable directory' : '';
@@ -151,7 +151,7 @@ function callOptions(values: ClientValues, io: Io): WriteOptions {
   };
 }
 
-/** Wraps `fetch` and records which cluster answers at which endpoint. */
+/** Wraps `fetch` and records which cluster responds at which endpoint. */
 function noting(fetch: Fetch, endpoints: readonly string[], met: Map<string, string>): Fetch {
   return async (url, init) => {
     const answer = await fetch(url, init);

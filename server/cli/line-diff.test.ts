@@ -26,7 +26,7 @@ function patch(before: string, diff: string): string {
   return [...out, ...source.slice(at)].join('');
 }
 
-test('leads from the one text to the other', () => {
+test('turns the first text into the second', () => {
   const texts = fc.array(fc.constantFrom('a', 'b', 'c', ''), { maxLength: 30 }).map((lines) => lines.join('\n'));
   fc.assert(
     fc.property(texts, texts, (before, after) => {
@@ -36,7 +36,7 @@ test('leads from the one text to the other', () => {
   );
 });
 
-test('says nothing of equal texts, and little of nearly equal ones', () => {
+test('is empty for equal texts, and short for nearly equal ones', () => {
   const lines = Array.from({ length: 50 }, (_, number) => `line ${number}\n`);
   expect(unifiedDiff(lines.join(''), lines.join(''))).toBe('');
   const changed = lines.with(25, 'changed\n');

@@ -1,6 +1,6 @@
 /**
  * The file in which commands store what the next one needs. For each cluster it has the version token and the clock, so that a command
- * never shows an older state than the one before. It also has the cluster that answered last at each address.
+ * never shows an older state than the one before. It also has the cluster that responded last at each address.
  */
 import { closeSync, openSync, rmSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -15,7 +15,7 @@ interface StateDocument {
   readonly format: 1;
   /** Session state by cluster id. */
   readonly clusters: Readonly<Record<string, SessionState>>;
-  /** Cluster that answered last, by base URL. */
+  /** Cluster that responded last, by base URL. */
   readonly endpoints: Readonly<Record<string, string>>;
 }
 
@@ -61,7 +61,7 @@ export class StateFile {
     return this.#path;
   }
 
-  /** Returns the stored session of the clusters that answered last at these addresses. */
+  /** Returns the stored session of the clusters that responded last at these addresses. */
   load(endpoints: readonly string[]): Session {
     const state = this.#read();
     const session = new Session();
@@ -75,7 +75,7 @@ export class StateFile {
   /**
    * Merges what a command has seen into the file. Commands that run at the same time take turns, so none removes what another has added.
    *
-   * @param met the history that answered at each address
+   * @param met the history that responded at each address
    * @param lost histories that the cluster has reported as lost
    * @param replaced the command's addresses, if it has found another cluster there than before. Those that have not responded would
    * otherwise bring the old token back
@@ -116,7 +116,7 @@ export class StateFile {
     });
   }
 
-  /** A file that cannot be read counts as empty. Saving reports the fault. */
+  /** A file that cannot be read counts as empty. Saving reports the error. */
   #read(): StateDocument {
     try {
       const text = this.#path === null ? null : readFileIfAny(this.#path);
@@ -215,7 +215,7 @@ function ageMs(path: string): number {
   }
 }
 
-/** Returns the history of the first element in an answer's token; null if it has none. */
+/** Returns the history of the first element in a response's token; null if it has none. */
 export function historyOfToken(token: string): string | null {
   const slash = token.indexOf('/');
   const history = token.slice(0, Math.max(0, slash));

@@ -68,14 +68,14 @@ describe('values on the command line', () => {
     [['keys', 'list', '--role', 'viewer'], 'keys create, '],
     [['status', '--listen', '127.0.0.1:1'], ' node)'],
     [['node', '--endpoint', 'http://127.0.0.1:1'], 'it is a setting of the commands'],
-  ])('says what an option is called here, or whose it is: %j', async (argv, hint) => {
+  ])('suggests the right name of an option, or where it belongs: %j', async (argv, hint) => {
     const ended = await confman(argv);
     expect(ended.code).toBe(2);
     expect(ended.stderr).toContain(hint);
     expect(ended.stderr).not.toMatch(/goes after.*--scope|Did you mean --node\?/s);
   });
 
-  test('never takes the node that answers for the nodes of a group without a word', async () => {
+  test('never silently confuses the responding node with the nodes of a group', async () => {
     expect((await confman(['groups', 'create', 'g', '--node', 'n1'])).stderr).toContain('--nodes puts the group on chosen ones');
     expect((await confman(['groups', 'create', 'g', '--node', 'n1', '--nodes', 'n1'])).stderr).not.toContain('chosen ones');
   });
@@ -106,7 +106,7 @@ describe('values from files and pipes', () => {
     expect(api.entry('app', 'k')?.value).toBe('{"a":1}');
   });
 
-  test('are told to be UTF-16 when they are', async () => {
+  test('are reported as UTF-16 when they are', async () => {
     writeFileSync(join(bed.cwd, 'a.env'), Buffer.from('\ufeffA=1\r\n', 'utf16le'));
     expect((await confman(['put', 'app', 'k', '--file', 'a.env'])).stderr).toContain('it is UTF-16');
     const settings = await bed.run(['config', 'check', '--config', join(bed.cwd, 'a.env')]);
@@ -212,7 +212,7 @@ describe('the process', () => {
       encoding: 'utf8',
     });
 
-  test('says in one line that its output has no room, and nothing when its reader has left', () => {
+  test('reports a full output device in one line, and nothing for a closed pipe', () => {
     const full = run('> /dev/full');
     expect(full.stderr).toMatch(/^confman: the output cannot be written: [^\n]*\n$/);
     expect(full.status).toBe(1);

@@ -1,6 +1,6 @@
 /**
- * Formats output as YAML. This is a separate module, because a bundle cannot provide the named exports of a package in the older module
- * format to `import()`.
+ * Formats output as YAML. This is a separate module, because a bundle cannot provide the named exports of a package in CommonJS format to
+ * `import()`.
  */
 import { type ScalarTag, type Tags, stringify as stringifyYaml } from 'yaml';
 import { yamlString } from '../../lib/values/yaml-text.ts';

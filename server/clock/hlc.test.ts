@@ -20,7 +20,7 @@ describe('hybrid logical clock', () => {
     );
   });
 
-  test('rises strictly over a restart, and shows nobody a start that it has not stamped with', () => {
+  test('rises strictly over a restart, and does not expose its start value before the first stamp', () => {
     const before = new HybridClock();
     const last = before.stamp(90_000);
     const clock = new HybridClock({ ms: 92_000, counter: 0 });
@@ -38,7 +38,7 @@ describe('hybrid logical clock', () => {
     expect(successor({ ms: 5, counter: 0xffff })).toEqual({ ms: 6, counter: 0 });
   });
 
-  test('takes over a value within the limit, reports one above the warning, ignores one beyond the maximum', () => {
+  test('adopts a value within the limit, reports one above the warning, ignores one beyond the maximum', () => {
     const clock = new HybridClock();
     expect(clock.merge({ ms: 1_100, counter: 0 }, 1_000)).toBe('taken');
     expect(clock.merge({ ms: 1_050, counter: 0 }, 1_000)).toBe('behind');

@@ -1,7 +1,8 @@
 /**
  * Hybrid logical clock (Kulkarni et al. 2014). Pure: the wall clock is an argument.
  *
- * A value consists of 48-bit milliseconds and a 16-bit counter. Only leaders make stamps, and every node merges the values that it hears.
+ * A value consists of 48-bit milliseconds and a 16-bit counter. Only leaders make stamps, and every node merges the values that it
+ * receives.
  */
 import type { WallMs } from './clock.ts';
 

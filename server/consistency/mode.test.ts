@@ -6,7 +6,7 @@ const E = 'eventual';
 const R = 'read-your-writes';
 const L = 'linearizable';
 
-/** Columns: `asked`, `constrained`, `defaultMode`, expected mode. */
+/** Columns: requested mode, `constrained`, `defaultMode`, expected mode. */
 const TABLE: readonly (readonly [ConsistencyMode | null, boolean, ConsistencyMode, ConsistencyMode])[] = [
   [null, false, E, E],
   [null, false, R, E],
@@ -34,7 +34,7 @@ const TABLE: readonly (readonly [ConsistencyMode | null, boolean, ConsistencyMod
   [L, true, L, L],
 ];
 
-test.each(TABLE)('gives the mode when %s is asked, constrained %s, default %s: %s', (asked, constrained, defaultMode, given) => {
+test.each(TABLE)('gives the mode when %s is requested, constrained %s, default %s: %s', (asked, constrained, defaultMode, given) => {
   expect(selectMode({ asked, constrained, defaultMode })).toBe(given);
 });
 

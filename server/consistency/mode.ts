@@ -13,7 +13,7 @@ export interface ModeInput {
 /** Returns the mode in which the read is carried out, and which `X-Confman-Consistency` reports. */
 export function selectMode({ asked, constrained, defaultMode }: ModeInput): ConsistencyMode {
   const wanted = asked ?? (constrained ? stronger('read-your-writes', defaultMode) : defaultMode);
-  // A caller without a version to wait for gets an eventual read, and the answer says so.
+  // A caller without a version to wait for gets an eventual read, and the response reports that.
   return wanted === 'read-your-writes' && !constrained ? 'eventual' : wanted;
 }
 

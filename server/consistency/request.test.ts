@@ -15,7 +15,7 @@ function fault(headers: Partial<RawConsistency>, query: Partial<RawConsistency> 
 }
 
 describe('parseConsistency', () => {
-  test('has defaults when nothing is said', () => {
+  test('has defaults when no parameter is given', () => {
     expect(parseConsistency(NONE, NONE)).toEqual({ token: [], mode: null, maxWaitMs: null, onTimeout: 'fail', node: null });
   });
 
@@ -57,7 +57,7 @@ describe('parseConsistency', () => {
     expect(formatToken(parseConsistency({ ...NONE, minVersion: '5:42, 5:43, payments=3:17' }, NONE).token)).toBe('5:43,payments=3:17');
   });
 
-  test('drops elements that ask for nothing', () => {
+  test('drops elements that constrain nothing', () => {
     expect(parseConsistency({ ...NONE, minVersion: '0:0' }, NONE).token).toEqual([]);
     expect(formatToken(parseConsistency({ ...NONE, minVersion: '0:0,5:42' }, NONE).token)).toBe('5:42');
   });
@@ -94,7 +94,7 @@ describe('parseConsistency', () => {
   });
 });
 
-test('does not let a linearizable read wait for nothing', () => {
+test('refuses a linearizable read with a maximum wait of zero', () => {
   expect(() => checkWait('linearizable', 0)).toThrow(ParameterFault);
   expect(() => checkWait('linearizable', 1)).not.toThrow();
   expect(() => checkWait('read-your-writes', 0)).not.toThrow();

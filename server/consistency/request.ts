@@ -1,6 +1,6 @@
 /**
- * Reads the consistency parameters of a request, from headers or from the query. A value that is not clear is a fault, and the message
- * names the valid ones. Nothing is guessed.
+ * Reads the consistency parameters of a request, from headers or from the query. An ambiguous value is an error, and the message names the
+ * valid ones. Nothing is guessed.
  */
 import { MAX_WAIT_MS_MAX, ON_TIMEOUT, type OnTimeout } from '../../lib/contract/headers.ts';
 import { CONSISTENCY_MODES, type ConsistencyMode } from '../../lib/contract/model.ts';
@@ -8,13 +8,13 @@ import { nodeIdFault } from '../../lib/contract/names.ts';
 import { EMPTY_TOKEN, type Token, TokenError, formatToken, mergeTokens, parseToken } from '../../lib/contract/token.ts';
 
 export interface ConsistencyRequest {
-  /** Merged version token; empty if no version is asked for. Elements `0:0` are left out, because they ask for nothing. */
+  /** Merged version token; empty if no version is required. Elements `0:0` are left out, because they constrain nothing. */
   readonly token: Token;
   readonly mode: ConsistencyMode | null;
   /** Longest wait; null if the caller does not set it. */
   readonly maxWaitMs: number | null;
   readonly onTimeout: OnTimeout;
-  /** Node that has to answer; null for any. */
+  /** Node that has to serve the request; null for any. */
   readonly node: string | null;
 }
 

@@ -23,7 +23,7 @@ const judge = (text: string, applied = 100, ancestry = ANCESTRY) => {
 
 describe('checking the history, then the applied entry', () => {
   test.each([
-    // Rule 2: the history is judged at once, whatever has been applied.
+    // Rule 2: the history is checked at once, whatever has been applied.
     [`deadbeef.00000003/6:100`, 100, 'version-of-another-cluster'],
     [`deadbeef.00000003/6:1000`, 100, 'version-of-another-cluster'],
     [`${CLUSTER}.99999999/6:100`, 100, 'version-of-another-lineage'],
@@ -59,7 +59,7 @@ describe('checking the history, then the applied entry', () => {
     ['6:9007199254740992', 100, 'wait'],
     ['6:9007199254740993', 100, 'wait'],
     ['6:9223372036854775807', 100, 'wait'],
-  ])('says %s with %i applied: %s', (text, applied, expected) => {
+  ])('evaluates %s with %i applied: %s', (text, applied, expected) => {
     expect(judge(text, applied)).toBe(expected);
   });
 
@@ -67,7 +67,7 @@ describe('checking the history, then the applied entry', () => {
     expect(judge(`${CLUSTER}.00000002/6:50`, 100, ONE)).toBe('version-of-another-lineage');
   });
 
-  test('looks again when the state is behind the applied index it was asked with', () => {
+  test('waits when the state is behind the applied index that was passed in', () => {
     expect(checkApplied(element('6:101'), 200, termAt)).toEqual({ kind: 'wait' });
   });
 });

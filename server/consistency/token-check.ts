@@ -1,4 +1,4 @@
-/** Judges one element of a version token by the identity and the applied index of a replica. */
+/** Validates one element of a version token against the identity and the applied index of a replica. */
 import { must } from '../../lib/kernel/assert.ts';
 import { DEFAULT_GROUP, type TokenElement } from '../../lib/contract/token.ts';
 
@@ -47,7 +47,7 @@ function refuse(code: RefusalCode, detail: string): Refusal {
 }
 
 /**
- * Rule 2: judges whether the element can belong to this cluster at all. An element without a history passes. Entries of an earlier lineage
+ * Rule 2: checks whether the element can belong to this cluster at all. An element without a history passes. Entries of an earlier lineage
  * count only as far as every later restore has kept them.
  */
 export function checkHistory(element: TokenElement, ancestry: Ancestry): Refusal | null {
@@ -69,7 +69,7 @@ function indexCeiling(index: number): bigint {
 }
 
 /**
- * Rule 3: judges whether a replica that has applied `appliedIndex` has the element's entry. The index alone decides whether it is applied,
+ * Rule 3: checks whether a replica that has applied `appliedIndex` has the element's entry. The index alone decides whether it is applied,
  * and the term whether it is the same entry.
  */
 export function checkApplied(element: TokenElement, appliedIndex: number, termAt: TermAt): TokenVerdict {
@@ -77,7 +77,7 @@ export function checkApplied(element: TokenElement, appliedIndex: number, termAt
   if (element.index === 0n) return SERVE;
   const term = termAt(Number(element.index));
   if (term === 'below-floor') return { kind: 'serve-unproven' };
-  // The state went back after `appliedIndex` was read, because the reader was reopened. The caller has to judge again.
+  // The state went back after `appliedIndex` was read, because the database connection was reopened. The caller has to check again.
   if (term === 'not-applied') return WAIT;
   if (BigInt(term) === element.term) return SERVE;
   return refuse('version-of-another-history', `the entry ${element.index} of this cluster has the term ${term}, not ${element.term}`);

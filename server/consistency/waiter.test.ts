@@ -30,7 +30,7 @@ describe('afterEvent', () => {
     ['5:100', [applied(5000)], 'served'],
     ['6:100', [applied(100)], 'version-of-another-history'],
     ['5:9', [applied(100)], 'served'],
-    // The commit index counts only for waiters that were registered before the question was sent.
+    // The commit index counts only for waiters that were registered before the request was sent.
     [`${HISTORY}/5:100`, [commit(10, 50)], 'waiting'],
     [`${HISTORY}/5:100`, [commit(9, 50)], 'waiting'],
     [`${HISTORY}/5:100`, [commit(11, 50)], 'version-from-the-future'],
@@ -59,13 +59,13 @@ describe('afterEvent', () => {
     expect(afterEvent(waiter('5:100'), deadline)).toEqual({ kind: 'timed-out', reason: null });
   });
 
-  test('says whether an entry proved unproven', () => {
+  test('reports whether the term of a served entry could be verified', () => {
     expect(afterEvent(waiter('5:9'), applied(100))).toEqual({ kind: 'served', proven: false });
     expect(afterEvent(waiter('5:10'), applied(100))).toEqual({ kind: 'served', proven: true });
   });
 });
 
-test('knows which waiters the leader has settled', () => {
+test('knows for which waiters the leader has confirmed the commit', () => {
   expect([isCommitted(waiter('5:100')), beyondCommit(waiter('5:100'))]).toEqual([false, false]);
   expect([isCommitted({ ...waiter('5:100'), commitIndex: 100 }), beyondCommit({ ...waiter('5:100'), commitIndex: 100 })]).toEqual([
     true,

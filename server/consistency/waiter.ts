@@ -5,8 +5,8 @@
  *             --applied, wrong term--> refused       --client gone--> gone
  *             --commit index below, with history--> refused      --node stops--> stopping
  *
- * The leader's answer about its commit index counts only for waiters that were registered before the question was sent. Tickets show this
- * order. Each group has one counter, from which waiters and questions draw them.
+ * The commit index in the leader's response counts only for waiters that were registered before the request was sent. Tickets show this
+ * order. Each group has one counter, from which waiters and requests draw them.
  */
 import type { TokenElement } from '../../lib/contract/token.ts';
 import { type Refusal, type TermAt, checkApplied } from './token-check.ts';
@@ -15,13 +15,13 @@ export interface Waiter {
   readonly element: TokenElement;
   /** Ticket that was drawn when the waiter was registered. */
   readonly ticket: number;
-  /** Commit index in the leader's last answer that counts for this waiter; null if there was none. */
+  /** Commit index in the leader's last response that counts for this waiter; null if there was none. */
   readonly commitIndex: number | null;
 }
 
 export type WaiterEvent =
   | { readonly type: 'applied'; readonly appliedIndex: number; readonly termAt: TermAt }
-  /** Answer of the leader. `asked` is the ticket that was drawn when the question was sent. */
+  /** Response of the leader. `requestTicket` was drawn when the request was sent. */
   | { readonly type: 'commit-index'; readonly asked: number; readonly commitIndex: number }
   | { readonly type: 'deadline' }
   | { readonly type: 'client-gone' }

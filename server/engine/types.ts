@@ -1,5 +1,5 @@
 /**
- * The port between the API and the engine, which keeps the data consistent. Code above this port knows nothing of Raft, so an engine could
+ * The interface between the API and the engine, which keeps the data consistent. Code above it knows nothing of Raft, so an engine could
  * also be an adapter to an existing distributed store. Each thread has a client object of this type.
  *
  * Durations are milliseconds. Every operation that waits ends after its `timeoutMs` at the latest, and earlier if its `signal` is aborted.
@@ -30,13 +30,13 @@ export interface WaitOptions {
 }
 
 export interface ProposeOptions extends WaitOptions {
-  /** `always`: this node hands the command to the leader. `never`: it answers `not-leader` with the leader's address instead. */
+  /** `always`: this node hands the command to the leader. `never`: it returns `not-leader` with the leader's address instead. */
   readonly forward: 'always' | 'never';
   /** Whether the command frees space. Such commands are accepted even if storage is nearly full. */
   readonly frees: boolean;
   /**
    * Latest stamp that the caller has seen. The new stamp is above it, unless it is too far ahead of the clocks of this cluster. The stamp
-   * in the answer shows which.
+   * in the result shows which.
    */
   readonly after: ClockValue | null;
 }
@@ -61,7 +61,7 @@ export type ProposeOutcome =
     };
 
 export type ReadIndexOutcome =
-  /** Everything that was acknowledged before the question has an index of at most `index`. */
+  /** Everything that was acknowledged before the request has an index of at most `index`. */
   | { readonly kind: 'ok'; readonly index: number; readonly term: number }
   | { readonly kind: 'no-leader' | 'timeout' | 'aborted' | 'stopping' | 'too-busy' };
 
@@ -76,7 +76,7 @@ export interface GroupView {
   readonly condition: ReplicaCondition;
   readonly role: 'leader' | 'follower' | 'candidate' | 'learner' | 'read-replica';
   readonly term: number;
-  /** Last commit index that this replica has heard of. */
+  /** Last commit index that this replica knows of. */
   readonly commitIndex: number;
   readonly appliedIndex: number;
   /** Index of the last applied command that may have changed what all namespaces share: keys, people, rules, routes. */
@@ -126,7 +126,7 @@ export type MemberChangeOutcome =
   | { readonly kind: 'no-leader' }
   | { readonly kind: 'unknown' };
 
-/** A request that another node answers in place of this one (`X-Confman-Node`, `On-Timeout: forward`, gateway). */
+/** A request that another node serves instead of this one (`X-Confman-Node`, `On-Timeout: forward`, gateway). */
 export interface RelayRequest {
   readonly method: string;
   /** Path and query. */
@@ -149,7 +149,7 @@ export type RelayOutcome =
   | { readonly kind: 'unknown-node' }
   /** The request was certainly not carried out. */
   | { readonly kind: 'unreachable' }
-  /** The request was sent, but no answer came. */
+  /** The request was sent, but no response came. */
   | { readonly kind: 'timeout' };
 
 export interface LabState {
@@ -210,8 +210,8 @@ export interface Engine {
   propose(group: string, command: ProposedCommand, options: ProposeOptions): Promise<ProposeOutcome>;
 
   /**
-   * Asks the leader for its commit index. The leader confirms it by a quorum round that begins after the question. Questions from the same
-   * turn share one answer.
+   * Requests the leader's commit index. The leader confirms it by a quorum round that begins after the request. Requests from the same turn
+   * of the event loop share one response.
    */
   readIndex(group: string, options: WaitOptions): Promise<ReadIndexOutcome>;
 
@@ -237,8 +237,8 @@ export interface Engine {
   status(): Promise<ClusterStatus>;
 
   /**
-   * Returns what this node remembers of its replica's recent past, and of the entry at `index` unless that is null. Returns null if no
-   * replica is in service.
+   * Returns the recent events of this node's replica, and those of the entry at `index` unless that is null. Returns null if no replica is
+   * in service.
    */
   journal(group: string, index: number | null): Promise<ReplicaJournal | null>;
 
@@ -256,10 +256,10 @@ export interface Engine {
     options: WaitOptions,
   ): Promise<MemberChangeOutcome>;
 
-  /** Lets another node answer a request. */
+  /** Lets another node serve a request. */
   relay(node: string, request: RelayRequest, options: WaitOptions): Promise<RelayOutcome>;
 
-  /** Sets the function that answers requests relayed by other nodes. The thread that serves the API sets it once. */
+  /** Sets the function that handles requests relayed by other nodes. The thread that serves the API sets it once. */
   serveRelays(handler: (request: RelayRequest) => Promise<RelayAnswer>): void;
 
   /** Transfers the leadership of a group to another node. */

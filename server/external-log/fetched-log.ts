@@ -62,7 +62,7 @@ export class FetchedLog {
     this.#bytes += body.byteLength;
   }
 
-  /** Forgets everything after `position`, the last applied entry. */
+  /** Drops everything after `position`, the last applied entry. */
   cutBehind(position: LogPosition): void {
     while ((this.#terms.at(-1)?.firstIndex ?? 0) > position.index) this.#terms.pop();
     while ((this.#records.at(-1)?.record.last ?? 0) > position.index) this.#bytes -= this.#records.pop()?.record.body.byteLength ?? 0;
@@ -102,7 +102,7 @@ export class FetchedLog {
     return record?.first === index + 1 ? record : null;
   }
 
-  /** Forgets the oldest applied records until the rest fits in `bytesMax`. */
+  /** Evicts the oldest applied records until the rest fits in `bytesMax`. */
   forget(appliedIndex: number, bytesMax: number): void {
     let count = 0;
     for (const { record } of this.#records) {

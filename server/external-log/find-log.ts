@@ -22,7 +22,7 @@ export interface FinderOptions {
 
 export class LogFinder {
   readonly #options: FinderOptions;
-  /** The store. Its calls fail as unanswered until the log is found. */
+  /** The store. Its calls fail with `StoreUnreachableError` until the log is found. */
   readonly store: ExternalLog;
   #detail = 'the store has not responded yet';
 
@@ -87,7 +87,7 @@ export function openState(storage: StateStorage, logger: Logger): OpenedState | 
   }
 }
 
-/** Wraps the store. Calls fail as unanswered while the node is waiting for something. */
+/** Wraps the store, so that calls fail with `StoreUnreachableError` until the log is found. */
 function onceFound({ store, health }: FinderOptions, awaited: () => string): ExternalLog {
   const found = <T>(ask: () => Promise<T>): Promise<T> => {
     const detail = awaited();

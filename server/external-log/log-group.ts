@@ -51,7 +51,7 @@ export class LogGroup implements NodeGroups {
     if (this.#levelAt !== null && index >= this.#levelAt && !completeness.reached) completeness.mark(true);
   }
 
-  // ------------------------------------------------------------------------------------------------------- what others ask of it
+  // ------------------------------------------------------------------------------------------------------- NodeGroups
 
   groups(): readonly string[] {
     return this.replica === null ? [] : [DEFAULT_GROUP];

@@ -1,5 +1,5 @@
 /**
- * Recent past of a replica for the console: who wrote when, as this node saw it. It exists in memory only, and no decision depends on it.
+ * Recent events of a replica for the console: who wrote when, as this node saw it. It exists in memory only, and no decision depends on it.
  */
 import type { JournalEvent, ReplicaJournal } from '../../lib/contract/schemas/journal.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';

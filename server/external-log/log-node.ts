@@ -166,7 +166,7 @@ export class LogNode implements NodeServices {
     return this.#group.replica;
   }
 
-  /** Recent past of this node's replica; null if the group does not exist here. */
+  /** Recent events of this node's replica; null if the group does not exist here. */
   journal(group: string): ReplicaJournal | null {
     return this.#group.of(group) === null ? null : this.#reports.journal.report();
   }
@@ -175,7 +175,7 @@ export class LogNode implements NodeServices {
     return this.#options.runtime.wallMs() + this.#lab.state.clockOffsetMs;
   }
 
-  // ------------------------------------------------------------------------------------------------------- a life
+  // ------------------------------------------------------------------------------------------------------- life cycle
 
   /** Listens to peers, finds the log and serves. Resolves when the node serves, or when it was stopped first. */
   async start(): Promise<void> {
@@ -184,7 +184,7 @@ export class LogNode implements NodeServices {
     if (this.#stop.signal.aborted) return;
     const state = openState(storage, logger);
     const finding = this.#finder.find(state);
-    // An existing state can be read even if the store does not answer.
+    // An existing state can be read even if the store does not respond.
     if (state !== null) this.#serve(state);
     const identity = await finding;
     if (identity === null || state !== null) return;
@@ -272,7 +272,7 @@ export class LogNode implements NodeServices {
     }
   }
 
-  /** Begins anew with another state, because this one holds entries that the store has lost and replaced by others. */
+  /** Restarts with a new state, because this one holds entries that the store has lost and replaced by others. */
   #parted(detail: string): void {
     const { replica } = this.#group;
     if (replica === null) return;

@@ -6,7 +6,7 @@ import type { LogPosition } from '../../lib/contract/model.ts';
 import type { FetchedLog } from './fetched-log.ts';
 
 export type HeadVerdict =
-  /** The store has everything that was read here when the question was asked. */
+  /** The store has everything that was read here when the request was sent. */
   | 'holds'
   /** The store has more than was read here. Whether it continues the same history shows when it is read. */
   | 'ahead'
@@ -14,15 +14,15 @@ export type HeadVerdict =
   | 'went-back'
   /** The store lacks so many entries that nobody can tell whether it has the same history. */
   | 'out-of-sight'
-  /** The store has another entry in a place where this node has read one. */
+  /** The logs have diverged: at some index the store has a different entry than this node has read. */
   | 'parted'
-  /** Too much was read meanwhile to decide, so the question has to be asked again. */
+  /** Too much was read meanwhile to decide, so the request has to be repeated. */
   | 'unclear';
 
 /**
- * Judges the end of the store's log.
+ * Compares the end of the store's log with what this node has read.
  *
- * @param askedAt position that this node had read when it asked. An end before it means that entries are missing
+ * @param askedAt position that this node had read when it sent the request. An end before it means that entries are missing
  * @param head last entry of the store
  */
 export function checkHead(log: Pick<FetchedLog, 'position' | 'termAt'>, askedAt: LogPosition, head: LogPosition): HeadVerdict {

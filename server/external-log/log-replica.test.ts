@@ -23,7 +23,7 @@ const command = encodeCommand({
   body: { type: 'put-namespace', namespace: 'app', description: null, owner: null },
 });
 
-/** Makes a replica, and runs its deferred work and the store's answers until nothing is left. Timers never fire. */
+/** Makes a replica, and runs its deferred work and the store's responses until nothing is left. Timers never fire. */
 async function replicaOver(
   store: Partial<ExternalLog>,
   furthest = { term: 0, index: 0 },
@@ -88,7 +88,7 @@ function propose(replica: LogReplica, bytes = command): { outcome: ProposeOutcom
 }
 
 describe('a replica of a shared log', () => {
-  test('writes what is proposed, and answers when it has applied it', async () => {
+  test('writes what is proposed, and responds when it has applied it', async () => {
     const { replica, log, settle } = await replicaOver({});
     const answer = propose(replica);
     await settle();
@@ -110,7 +110,7 @@ describe('a replica of a shared log', () => {
     expect(replica.machine.applied().index).toBe(3);
   });
 
-  test('answers a write whose own answer was lost only when an end of the log includes it', async () => {
+  test('acknowledges a write whose response was lost only when the head of the log includes it', async () => {
     let log: MemoryLog | null = null;
     let isHeard = true;
     const append: ExternalLog['append'] = async (after, record): Promise<Append> => {
@@ -132,7 +132,7 @@ describe('a replica of a shared log', () => {
     expect(answer.outcome).toMatchObject({ kind: 'applied' });
   });
 
-  test('calls nothing fresh while somebody has read more than a server that has taken over', async () => {
+  test('confirms no read index while a peer has read more than the store has after a failover', async () => {
     const furthest = { term: 1, index: 2 };
     const { replica, settle } = await replicaOver({}, furthest);
     const outcomes: string[] = [];

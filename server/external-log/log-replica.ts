@@ -1,8 +1,8 @@
 /**
  * This node's replica: the state, the reader and writer of the log, and the requests that wait for them.
  *
- * Each turn applies what the store has confirmed, and writes waiting proposals or forwards them to the writer. The store is asked between
- * turns, and its answers start the next one.
+ * Each turn applies what the store has confirmed, and writes waiting proposals or forwards them to the writer. The store is called between
+ * turns, and its responses start the next one.
  */
 import type { LogPosition } from '../../lib/contract/model.ts';
 import type { ProposeOutcome, ReplicaCondition } from '../engine/types.ts';
@@ -38,7 +38,7 @@ export interface ReplicaCallbacks {
   furthestPeer(): Promise<LogPosition | null>;
   /** The log was trimmed beyond what this replica has read, so it needs a newer state. */
   trimmed(logFrom: number): void;
-  /** The store has lost entries that the state holds, and has others in their places. The state must not be read any more. */
+  /** The store has lost entries that the state holds, and has others at their indexes. The state must not be read any more. */
   parted(detail: string): void;
 }
 
@@ -134,7 +134,7 @@ export class LogReplica {
     return this.#log.position;
   }
 
-  /** Last index that this replica has heard of. */
+  /** Last index of the log that this replica knows to exist. */
   get heardOf(): number {
     return this.#reader.heardOf;
   }
@@ -147,12 +147,12 @@ export class LogReplica {
     return { ...this.#writer.counters, refilled: this.#reader.refilled };
   }
 
-  /** Number of proposals and questions for a read index without an answer. */
+  /** Number of pending proposals and read index requests. */
   get waiting(): { readonly proposals: number; readonly reads: number } {
     return { proposals: this.#proposals.queued + this.#proposals.pending + this.#writer.carried, reads: this.#reads.size };
   }
 
-  /** Time since the store last gave an answer that agrees with the state; null if it has not since the start. */
+  /** Time since the store last gave a response that agrees with the state; null if it has not since the start. */
   contactMs(): number | null {
     const { contactAtMs } = this.#reader;
     return contactAtMs === null ? null : this.#options.runtime.monotonicMs() - contactAtMs;
@@ -188,7 +188,7 @@ export class LogReplica {
     this.propose(proposal);
   }
 
-  /** Another node reports that the log has grown. The replica asks the store itself. */
+  /** Another node reports that the log has grown. The replica polls the store itself. */
   hint(index: number): void {
     if (index > this.#log.position.index) this.#reader.look();
   }
@@ -210,7 +210,7 @@ export class LogReplica {
     const now = this.#options.runtime.monotonicMs();
     this.#proposals.expire(now, (proposal) => Math.max(0, now - proposal.deadlineMs));
     this.#writer.tick();
-    // A question ends when the call to the store ends, or at its own deadline.
+    // A read index request ends when the call to the store ends, or at its own deadline.
     this.#reads.expire(now, Number.POSITIVE_INFINITY, this.#reader.contactAtMs !== null && this.wentBack === null);
     this.#reader.tick(this.writes || this.#options.callbacks.awayMs(this.writer) === null);
     this.wake();

@@ -78,7 +78,7 @@ export class LogReports {
     });
   }
 
-  /** Records changes in the journal, and regularly asks the store for the facts that the status shows. */
+  /** Records changes in the journal, and regularly polls the store for the facts that the status shows. */
   tick(): void {
     this.#collector?.tick();
     const { group, options } = this.#parts;
@@ -102,7 +102,7 @@ export class LogReports {
       this.#store = facts;
     } catch (error) {
       if (!(error instanceof StoreUnreachableError)) throw error;
-      // The last facts stay valid until the store answers again.
+      // The last facts stay valid until the store responds again.
       this.#askStoreMs = this.#parts.options.runtime.monotonicMs() + ASK_STORE_MS / 10;
     }
   }

@@ -16,15 +16,15 @@ export const METHOD_LOG_READ = 'log-read';
 export const METHOD_TAKE_OVER = 'take-over';
 
 const ANNOUNCE_MS = 10_000;
-/** Shortest time between two readings of the cards. */
+/** Shortest time between two reads of the node descriptors. */
 const REFRESH_MS = 250;
-/** Age at which the card of a disconnected node is removed. */
+/** Age at which the descriptor of a disconnected node is removed. */
 const EXPIRY_MS = 120_000;
-/** Time in which every running node renews its card, with a margin. */
+/** Time in which every running node renews its descriptor, with a margin. */
 const RENEWED_MS = 2.5 * ANNOUNCE_MS;
 /** Longest time that a stopping node waits for the store. */
 const WITHDRAW_MS = 2_000;
-/** Time after which a node without an answer counts as unreachable. */
+/** Time after which a node that does not respond counts as unreachable. */
 const ASK_MS = 500;
 
 export interface NeighboursOptions {
@@ -44,13 +44,13 @@ export class Neighbours {
   readonly #awaySince = new Map<string, number>();
   #announcing: Promise<void> | null = null;
   #isWithdrawn = false;
-  /** Time since which every renewal of this node's card has succeeded; null if the last one failed. */
+  /** Time since which every renewal of this node's descriptor has succeeded; null if the last one failed. */
   #announcedSinceMs: number | null = null;
   #duplicate: { readonly card: NodeDescriptor; readonly untilMs: number } | null = null;
   readonly #offers = { count: 0, nextMs: Number.NEGATIVE_INFINITY };
   #lastMs = Number.NEGATIVE_INFINITY;
   #nextMs = Number.NEGATIVE_INFINITY;
-  /** Position that the other nodes are told. */
+  /** Position of which the other nodes are notified. */
   #grownTo: LogPosition = { term: 0, index: 0 };
   readonly #telling = new Set<string>();
 
@@ -80,17 +80,17 @@ export class Neighbours {
     });
   }
 
-  /** Card of another running node with this node's name; null if there is none. */
+  /** Descriptor of another running node with this node's name; null if there is none. */
   get duplicate(): NodeDescriptor | null {
     return this.#duplicate !== null && this.#options.runtime.monotonicMs() < this.#duplicate.untilMs ? this.#duplicate.card : null;
   }
 
-  /** Reads the cards again soon. A node that connects or disconnects may be new, have new addresses, or have withdrawn. */
+  /** Reads the descriptors again soon. A node that connects or disconnects may be new, have new addresses, or have withdrawn. */
   refresh(): void {
     this.#nextMs = Math.min(this.#nextMs, this.#lastMs + REFRESH_MS);
   }
 
-  /** Removes this node's card. If the store does not respond, the card expires instead. */
+  /** Removes this node's descriptor. If the store does not respond, it expires instead. */
   withdraw(): Promise<void> {
     const { store, card, runtime } = this.#options;
     this.#isWithdrawn = true;
@@ -132,9 +132,9 @@ export class Neighbours {
   }
 
   /**
-   * Detects that another node has overwritten this node's card, and removes expired cards.
+   * Detects that another node has overwritten this node's descriptor, and removes expired ones.
    *
-   * @param writableMs how long the store has accepted cards. Right after an outage, all of them are old
+   * @param writableMs how long the store has accepted descriptors. Right after an outage, all of them are old
    */
   async #review(cards: readonly NodeSeen[], writableMs: number): Promise<void> {
     const { card: own, store, runtime, logger } = this.#options;
@@ -184,7 +184,7 @@ export class Neighbours {
     return this.#options.transport.state(name)?.connected === true;
   }
 
-  /** Removes a node that is gone. Nodes are never added here: every node that runs with this log belongs to the cluster. */
+  /** Removes a node that is disconnected. Nodes are never added here: every node that runs with this log belongs to the cluster. */
   async change({ type, name }: MemberChange, position: LogPosition): Promise<MemberChangeOutcome> {
     const member = this.#members.find((each) => each.name === name);
     if (type === 'role') return { kind: 'refused', code: 'engine-unsupported', detail: 'with an external log, no node votes' };
@@ -232,7 +232,7 @@ export class Neighbours {
     this.#telling.delete(name);
   }
 
-  /** Highest position that any reachable node has read; null if none answers. */
+  /** Highest position that any reachable node has read; null if none responds. */
   async furthest(): Promise<LogPosition | null> {
     const { transport } = this.#options;
     const answers = await Promise.all(

@@ -20,7 +20,7 @@ export interface LogNodeObserver {
   membersChanged(): void;
   /** The process must end, because its memory cannot be trusted. */
   fatal(reason: string, error: Error): void;
-  /** The process must begin anew on the same data directory. Everything that it remembers of the state is void. */
+  /** The process must restart on the same data directory. Everything that it has cached of the state is invalid. */
   beginAnew(reason: string): void;
 }
 
@@ -38,7 +38,7 @@ export interface LogNodeOptions {
   readonly clusterName: string;
   readonly version: string;
   readonly tickIntervalMs: number;
-  /** Time without an answer of the store after which this node's data may be old. */
+  /** Time without a response from the store after which this node's data may be old. */
   readonly staleAfterMs: number;
   readonly readyLagEntriesMax: number;
   readonly seedKeyHash: string;

@@ -1,4 +1,4 @@
-/** Handles the messages of other nodes: who may connect, and what their requests are answered with. */
+/** Handles the messages of other nodes: who may connect, and the responses to their requests. */
 import { METHOD_COMPARE, type Comparisons } from '../node/snapshots/comparisons.ts';
 import { packEnvelope, unpackEnvelope } from '../node/envelope.ts';
 import { METHOD_PROPOSE, proposeForwarded } from '../node/forwarding.ts';
@@ -65,7 +65,7 @@ function helloOf({ options: { name, peerAddress, url, version }, incarnation, re
   };
 }
 
-/** Answers a request. @throws PeerReplyError for a method that this node does not know */
+/** Handles a request. @throws PeerReplyError for a method that this node does not know */
 async function answer(context: PeerContext, from: RemotePeer, method: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
   const { options, node, replica, report, comparisons } = context;
   switch (method) {

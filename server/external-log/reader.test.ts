@@ -59,7 +59,7 @@ describe('what was read', () => {
     expect(read.recordBehind(11)).toBeNull();
   });
 
-  test('is forgotten behind an entry, with its terms', () => {
+  test('is truncated after an entry, with its terms', () => {
     const read = log();
     read.take(taken({ term: 7, index: 12 }, 9, 3));
     read.cutBehind({ term: 7, index: 12 });
@@ -68,7 +68,7 @@ describe('what was read', () => {
     expect(read.termAt(13)).toBe(11);
   });
 
-  test('is forgotten from the oldest on, as far as it was applied', () => {
+  test('is evicted from the oldest on, as far as it was applied', () => {
     const read = log();
     read.take(taken({ term: 7, index: 12 }, 9, 3));
     read.take(taken({ term: 9, index: 15 }, 9, 2));

@@ -12,7 +12,7 @@ export type RecordVerdict =
   | 'other-history';
 
 /**
- * Judges a record. A fitting index proves nothing: after the store has lost entries, the next record may belong to another history. A
+ * Validates a record. A matching index proves nothing: after the store has lost entries, the next record may belong to another history. A
  * record therefore names the term of the entry before it. Equal positions then mean equal logs, because a term and an index name one entry
  * for ever.
  *

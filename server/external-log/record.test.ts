@@ -20,7 +20,7 @@ describe('a record', () => {
     );
   });
 
-  test('is refused when a byte of it, or its place, is another one', () => {
+  test('is refused when one of its bytes or its position is changed', () => {
     fc.assert(
       fc.property(position, entries, fc.nat(), fc.integer({ min: 1, max: 255 }), (after, data, at, flip) => {
         const record = encodeRecord(after, after.term + 1, 'n1', data);

@@ -167,7 +167,7 @@ export class Snapshots implements ScrubbedLog {
 }
 
 /**
- * Puts a copy of a state into the store, in parts. The card is written last, and makes the snapshot valid.
+ * Puts a copy of a state into the store, in parts. The descriptor is written last, and makes the snapshot valid.
  *
  * @param draw random text that distinguishes copies of the same position
  * @returns null if the store has another history by now

@@ -9,11 +9,11 @@ export interface StoreFault {
   readonly detail: string;
 }
 
-/** Time for which appends may stay unconfirmed before that is a fault. */
+/** Time for which appends may stay unconfirmed before that is a failure. */
 const APPEND_MS = 2_000;
 /** Time after which a failed append is forgotten. The writer retries much sooner. */
 const FORGET_MS = 10_000;
-/** Time between two log lines about the same kind of fault, if its detail changes. */
+/** Time between two log lines about the same kind of failure, if its detail changes. */
 const LOG_MS = 5_000;
 const SILENT: StoreFault = { code: 'store-unreachable', detail: 'no response' };
 

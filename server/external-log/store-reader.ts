@@ -1,7 +1,7 @@
 /**
  * Keeps this replica up to date with the store: asks where the log ends, reads up to there, and notices when the store has lost entries.
  *
- * More may have been read before an answer of the store arrives, so each answer is judged by what is known then.
+ * More may have been read before a response of the store arrives, so each one is evaluated against what is known then.
  */
 import type { LogPosition } from '../../lib/contract/model.ts';
 import type { ReadIndexQueue } from '../node/read-index-queue.ts';
@@ -14,10 +14,10 @@ import { type LogHead, type LogRecord, type ExternalLog, StoreUnreachableError }
 import { checkHead } from './log-regression.ts';
 import { isSamePosition } from './writer.ts';
 
-/** Time between two questions for the end of the log. It is shorter if no other node reports when the log grows. */
+/** Time between two polls of the end of the log. It is shorter if no other node reports when the log grows. */
 const LOOK_MS = 500;
 const LOOK_ALONE_MS = 100;
-/** Pause before a record that got no answer is written again. */
+/** Pause before a record that got no response is written again. */
 const RETRY_MS = 100;
 const RECORDS_READ = 64;
 /** Size of the records in memory above which no more are read until some were applied. */
@@ -34,7 +34,7 @@ export interface StoreReaderOptions {
   readonly store: Pick<ExternalLog, 'head' | 'append' | 'read'>;
   readonly log: FetchedLog;
   readonly machine: StateMachine;
-  /** Questions for a read index. One answer about the end of the log serves all that were waiting when it was asked for. */
+  /** Read index requests. One poll of the end of the log serves all that were waiting when it began. */
   readonly reads: ReadIndexQueue;
   readonly logger: Logger;
   /** Runs work that may find damage or throw. The node handles both. */
@@ -51,14 +51,14 @@ export interface StoreReaderOptions {
   readonly interrupted: () => void;
   /** Called when the log was trimmed beyond what this replica has read. */
   readonly trimmed: (logFrom: number) => void;
-  /** Called when the store has lost entries that the state holds, and has others in their places. The state must not be read any more. */
+  /** Called when the store has lost entries that the state holds, and has others at their indexes. The state must not be read any more. */
   readonly parted: (detail: string) => void;
 }
 
 /** An end of the log that the store has reported and this replica has not reached yet. */
 interface Ahead {
   readonly head: LogHead;
-  /** Round of questions for a read index that waits for this end; null if none does. */
+  /** Round of read index requests that waits for this end; null if none does. */
   readonly request: number | null;
 }
 
@@ -76,14 +76,14 @@ export class StoreReader {
   /** Whether the store has contradicted the state once. Only the second time counts. */
   #isDoubted = false;
   #asking = false;
-  /** Whether another question is needed after the running one, for a caller who came later. */
+  /** Whether another poll is needed after the running one, for a caller who came later. */
   #asksAgain = false;
-  /** Whether the last answer was unusable, so that the next question waits for a tick. */
+  /** Whether the last response was unusable, so that the next poll waits for a tick. */
   #isResting = false;
   #reading = false;
   #refilling = false;
   #askedMs = Number.NEGATIVE_INFINITY;
-  /** Time at which the store last gave an answer that agrees with the state. */
+  /** Time at which the store last gave a response that agrees with the state. */
   #contactAtMs: number | null = null;
   #refilled = 0;
 
@@ -96,7 +96,7 @@ export class StoreReader {
     return this.#confirmed;
   }
 
-  /** Last index that this replica has heard of. */
+  /** Last index that this replica knows to exist. */
   get heardOf(): number {
     return Math.max(this.#confirmed, this.#headIndex);
   }
@@ -125,7 +125,7 @@ export class StoreReader {
     if (this.#options.runtime.monotonicMs() - this.#askedMs >= (isTold ? LOOK_MS : LOOK_ALONE_MS)) this.look();
   }
 
-  /** Continues with waiting work: questions, and records that were not read because too many waited to be applied. */
+  /** Continues with waiting work: read index requests, and records that were not read because too many waited to be applied. */
   turn(): void {
     if (this.#options.reads.waiting > 0 && !this.#asking && !this.#isResting) this.look();
     if (this.#isBehind()) void this.#read();
@@ -133,7 +133,7 @@ export class StoreReader {
 
   // ------------------------------------------------------------------------------------------------------- the end of the log
 
-  /** Asks the store where the log ends, for all questions that wait for a read index. */
+  /** Asks the store where the log ends, for all waiting read index requests. */
   look(): void {
     if (this.#asking) this.#asksAgain = true;
     else if (this.#options.isServing()) void this.#ask();
@@ -173,7 +173,7 @@ export class StoreReader {
     return head;
   }
 
-  /** Puts a question without a usable answer back into the queue. */
+  /** Puts a request without a usable response back into the queue. */
   #lost(request: number | null): void {
     this.#isResting = true;
     if (request !== null) this.#options.reads.lost(request);
@@ -270,7 +270,7 @@ export class StoreReader {
     if (!isOwn && this.#ahead.some(({ head }) => head.index > record.last)) this.confirm(record.last);
   }
 
-  /** Answers the questions whose end of the log this replica has reached. */
+  /** Resolves the requests whose end of the log this replica has reached. */
   #reachAhead(): void {
     const { log } = this.#options;
     const { index } = log.position;
@@ -287,8 +287,8 @@ export class StoreReader {
   }
 
   /**
-   * Answers questions for a read index with an end of the log. A server that has taken over may lack acknowledged entries, so its answers
-   * count only once no reachable node has read more. A node that has read more writes the missing entries again first.
+   * Resolves read index requests with an end of the log. A server that has taken over may lack acknowledged entries, so its responses count
+   * only once no reachable node has read more. A node that has read more writes the missing entries again first.
    */
   #answer(request: number | null, head: LogHead): void {
     if (head.epoch !== this.#provenEpoch) void this.#prove();
@@ -377,7 +377,7 @@ function nameOf({ term, index }: LogPosition): string {
   return `${term}:${index}`;
 }
 
-/** Returns the store's answer; null if it gave none. */
+/** Returns the store's response; null if it gave none. */
 async function answerOrNull<T>(ask: () => Promise<T>): Promise<T | null> {
   try {
     return await ask();

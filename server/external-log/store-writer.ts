@@ -12,7 +12,7 @@ import type { FetchedLog } from './fetched-log.ts';
 import type { Append, LogRecord, ExternalLog } from './types.ts';
 import { afterEvent, isSameRecord, type WriterEvent, type Writing } from './writer.ts';
 
-/** Pause before a call that got no answer is repeated. */
+/** Pause before a call that got no response is repeated. */
 const RETRY_MS = 100;
 /** Time between two log lines about failed appends. */
 const TELL_MS = 10_000;
@@ -82,7 +82,7 @@ export class StoreWriter {
     return (this.#writing.onItsWay?.record.last ?? this.#options.log.position.index) + 1;
   }
 
-  /** Answers callers whose deadline has passed. Their proposals may still be appended. */
+  /** Responds to callers whose deadline has passed. Their proposals may still be appended. */
   tick(): void {
     const now = this.#options.runtime.monotonicMs();
     this.#carried = this.#carried.map((proposal) => {
@@ -213,7 +213,7 @@ export class StoreWriter {
     wake();
   }
 
-  /** Answers the proposals of a record that the store refuses. */
+  /** Settles the proposals of a record that the store refuses. */
   #refuse(record: LogRecord, { code }: Extract<Append, { kind: 'refused' }>): void {
     if (record === this.#inDoubt) this.endAll({ kind: 'unknown', reason: 'leadership-lost' });
     else if (code === 'too-large') this.endAll({ kind: 'refused', code });

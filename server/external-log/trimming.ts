@@ -6,7 +6,7 @@ import type { SnapshotSeen } from './types.ts';
 /**
  * Whether other replicas confirm a snapshot. Trimming destroys the only other copy of the data, so the maker's word is not enough: a
  * comparison of the replicas, at the snapshot or later, has to find the maker with the majority. The maker must still be in the same run. A
- * node that was found wrong begins anew, and says nothing about its earlier snapshots.
+ * node that was found wrong restarts with a new state, which proves nothing about its earlier snapshots.
  */
 function isVouchedFor({ position, maker }: SnapshotSeen, verdict: CompareVerdict | null, members: readonly MemberInfo[]): boolean {
   if (verdict === null || verdict.index < position.index) return false;

@@ -2,7 +2,7 @@
  * Interface to a store that keeps the log of a cluster and that somebody else operates. The store provides order and durability only. The
  * nodes interpret the entries, and each applies them to its own state.
  *
- * Every call has its own time limit. A call without an answer rejects with `StoreUnreachableError`, except `append`, which never rejects.
+ * Every call has its own time limit. A call without a response rejects with `StoreUnreachableError`, except `append`, which never rejects.
  */
 import type { LogStore } from '../../lib/contract/cluster.ts';
 import type { LogPosition } from '../../lib/contract/model.ts';
@@ -43,7 +43,7 @@ export type Append =
   | { readonly kind: 'appended' }
   /** The store ends with another entry, so nothing was appended. */
   | { readonly kind: 'moved' }
-  /** No answer came. The record may be in the log, or get there later. */
+  /** No response came. The record may be in the log, or get there later. */
   | { readonly kind: 'unknown'; readonly detail: string }
   /** Nothing was appended, and repeating the call would not help. */
   | { readonly kind: 'refused'; readonly code: 'too-large' | 'full' | 'forbidden'; readonly detail: string };
@@ -58,12 +58,12 @@ export interface NodeDescriptor {
   readonly url: string;
 }
 
-/** Card of a node with its age, by the store's clock. */
+/** Descriptor of a node with its age, by the store's clock. */
 export interface NodeSeen extends NodeDescriptor {
   readonly ageMs: number;
 }
 
-/** A copy of the state in the store, besides the log. It is kept in parts, and is valid once its card exists. */
+/** A copy of the state in the store, besides the log. It is kept in parts, and is valid once its descriptor exists. */
 export interface SnapshotDescriptor {
   readonly id: string;
   readonly position: LogPosition;
@@ -74,17 +74,17 @@ export interface SnapshotDescriptor {
   readonly bytes: number;
 }
 
-/** Card of a snapshot with its age, by the store's clock. */
+/** Descriptor of a snapshot with its age, by the store's clock. */
 export interface SnapshotSeen extends SnapshotDescriptor {
   readonly ageMs: number;
 }
 
 export interface ExternalLog {
-  /** Reads the identity; null if the store answers but has no such log. */
+  /** Reads the identity; null if the store responds but has no such log. */
   identity(): Promise<LogIdentity | null>;
   /** Begins the log with one empty entry at `anchor`. */
   create(identity: LogIdentity, anchor: LogPosition): Promise<'created' | 'exists'>;
-  /** Returns the end of the log. It includes every append that was answered before the call, and is as durable as they are. */
+  /** Returns the end of the log. It includes every append that was acknowledged before the call, and is as durable as they are. */
   head(): Promise<LogHead>;
   /** Appends a record if the last entry is exactly `after`. */
   append(after: LogPosition, record: LogRecord): Promise<Append>;
@@ -97,8 +97,8 @@ export interface ExternalLog {
   putPart(snapshot: string, part: number, bytes: Uint8Array): Promise<void>;
   part(snapshot: string, part: number): Promise<Uint8Array | null>;
   /**
-   * Adds the card of a snapshot. @returns false if parts are missing or the log lacks the snapshot's last entry; the snapshot is then not
-   * valid
+   * Adds the descriptor of a snapshot. @returns false if parts are missing or the log lacks the snapshot's last entry; the snapshot is then
+   * not valid
    */
   putSnapshot(card: SnapshotDescriptor): Promise<boolean>;
   /** Lists the valid snapshots, oldest state first. */
@@ -106,16 +106,16 @@ export interface ExternalLog {
   dropSnapshot(id: string): Promise<void>;
   /** Facts about the store for the status. */
   facts(): Promise<LogStore>;
-  /** Writes or renews the card of a node. */
+  /** Writes or renews the descriptor of a node. */
   announce(card: NodeDescriptor): Promise<void>;
   nodes(): Promise<readonly NodeSeen[]>;
-  /** Removes the card of a node that is gone. */
+  /** Removes the descriptor of a node that has left. */
   forget(name: string): Promise<void>;
   readonly recordBytesMax: number;
   close(): Promise<void>;
 }
 
-/** The store gave no answer, or none that can be used now. */
+/** The store gave no response, or none that can be used now. */
 export class StoreUnreachableError extends Error {
   override readonly name = 'StoreUnreachableError';
 }

@@ -13,31 +13,31 @@ function run(...events: readonly WriterEvent[]): Writing {
 
 const answered = (answer: Extract<WriterEvent, { type: 'answered' }>['answer']): WriterEvent => ({ type: 'answered', record, answer });
 
-describe('a record on its way', () => {
+describe('a record in flight', () => {
   test('is sent again as it is when nobody knows its fate', () => {
     expect(run(answered({ kind: 'unknown', detail: '' }))).toEqual({ term: 8, onItsWay: { after, record, phase: 'ready' } });
   });
 
-  test('waits for a look at the log when the store ends elsewhere, and goes again when nothing stands in its place', () => {
+  test('waits for a poll when the store ends elsewhere, and is sent again if its position is still free', () => {
     const moved = run(answered({ kind: 'moved' }));
     expect(moved.onItsWay?.phase).toBe('moved');
     expect(afterEvent(moved, { type: 'at-head', position: { term: 3, index: 8 } }).onItsWay?.phase).toBe('moved');
     expect(afterEvent(moved, { type: 'at-head', position: after }).onItsWay?.phase).toBe('ready');
   });
 
-  test('is settled by being read, and the answer that comes later changes nothing', () => {
+  test('is settled by being read, and the response that comes later changes nothing', () => {
     const read = run({ type: 'taken', record: { ...record, body: record.body.slice() } });
     expect(read).toEqual({ term: 8, onItsWay: null });
     expect(afterEvent(read, answered({ kind: 'moved' }))).toEqual(read);
   });
 
-  test('is gone for good, and the term with it, when another stands in its place or the store refuses it', () => {
+  test('is abandoned with its term when another record has its position or the store refuses it', () => {
     expect(run({ type: 'taken', record: others })).toEqual({ term: null, onItsWay: null });
     expect(run(answered({ kind: 'refused', code: 'full', detail: '' }))).toEqual({ term: null, onItsWay: null });
   });
 });
 
-test('a writer with nothing on its way loses its term to whoever writes next', () => {
+test('a writer with nothing in flight loses its term to whoever writes next', () => {
   const idle: Writing = { term: 8, onItsWay: null };
   expect(afterEvent(idle, { type: 'taken', record })).toEqual(idle);
   expect(afterEvent(idle, { type: 'taken', record: others }).term).toBeNull();

@@ -1,8 +1,8 @@
 /**
  * State of the record that this node is sending to the store, as a pure function of events.
  *
- * What was once sent for a place is all that is ever sent for it in that term, byte for byte. Otherwise one term and index could name two
- * entries. A record whose fate is unknown is therefore sent again unchanged, until an answer of the store or a record that was read shows
+ * What was once sent for an index is all that is ever sent for it in that term, byte for byte. Otherwise one term and index could name two
+ * entries. A record whose fate is unknown is therefore sent again unchanged, until a response of the store or a record that was read shows
  * what became of it.
  */
 import type { LogPosition } from '../../lib/contract/model.ts';
@@ -13,7 +13,7 @@ export interface InFlight {
   readonly after: LogPosition;
   readonly record: LogRecord;
   /**
-   * `ready`: the record has to be sent, for the first time or again. `sent`: the answer is awaited. `moved`: the store ends elsewhere, so
+   * `ready`: the record has to be sent, for the first time or again. `sent`: the response is awaited. `moved`: the store ends elsewhere, so
    * its newest entries have to be read first.
    */
   readonly phase: 'ready' | 'sent' | 'moved';
@@ -59,7 +59,7 @@ export function afterEvent(writing: Writing, event: WriterEvent): Writing {
     case 'sent':
       return onItsWay === null ? writing : { term, onItsWay: { ...onItsWay, phase: 'sent' } };
     case 'answered':
-      // A record that was read may have settled this one before the answer came.
+      // A record that was read may have settled this one before the response came.
       return onItsWay?.record === event.record ? afterAnswer(writing, onItsWay, event.answer) : writing;
     case 'taken':
       if (onItsWay === null) return event.record.term === term ? writing : IDLE;

@@ -1,4 +1,4 @@
-/** Limits of a node, its streams and connections, and what it never tells. */
+/** Limits of a node, its streams and connections, and what it never reveals. */
 import { connect } from 'node:net';
 import { Writable } from 'node:stream';
 import { pino } from 'pino';
@@ -73,7 +73,7 @@ describe('limits', () => {
     expect(await statuses()).toEqual([401, 401]);
   });
 
-  test('of streams hold, and a place comes back', async () => {
+  test('of streams hold, and a closed stream frees its slot', async () => {
     const { apis: running } = start({ settings: { streamsMax: 1 } });
     const [url] = await running.listen();
     const open = async (signal: AbortSignal): Promise<globalThis.Response> =>
@@ -99,7 +99,7 @@ describe('streams', () => {
     await expect(ended).resolves.toContain('event: bookmark');
   });
 
-  test('say that history is gone, and end', async () => {
+  test('report that history has expired, and end', async () => {
     const {
       app,
       apis: { cluster },
@@ -126,8 +126,8 @@ describe('streams', () => {
   });
 });
 
-describe('a client that goes while it waits', () => {
-  test('is let go of, through a socket and through the other door', async () => {
+describe('a client that disconnects while it waits', () => {
+  test('is released, through a socket and through the other entry point', async () => {
     const { apis: running } = start({ nodes: ['n1', 'n2'] });
     const [, url] = await running.listen();
     const follower = running.cluster.engine('n2');
@@ -179,7 +179,7 @@ describe('connections', () => {
   });
 });
 
-test('without a laboratory there is none', async () => {
+test('the lab routes do not exist unless the lab is enabled', async () => {
   const { app } = start();
   for (const method of ['GET', 'POST'] as const) {
     const answer = await ask(app, method, '/api/v1/lab', method === 'POST' ? { holdApply: true } : undefined);
@@ -187,7 +187,7 @@ test('without a laboratory there is none', async () => {
   }
 });
 
-test('a fault on our side tells nothing of itself, and no secret reaches the log', async () => {
+test('an internal error reveals no details, and no secret reaches the log', async () => {
   const { apis: running } = start();
   let log = '';
   const sink = new Writable({ write: (chunk, _encoding, done) => ((log += String(chunk)), done()) });

@@ -68,9 +68,9 @@ export interface ApiOptions {
   readonly version: string;
   /** Sources of time and randomness; the system's by default. */
   readonly sources?: Sources | undefined;
-  /** Thread that judges large values; null judges them on this one. */
+  /** Thread that validates large values; null validates them on this one. */
   readonly valueThread?: ValueThread | null | undefined;
-  /** Whether to drive the cluster's moves while this node leads it. Only one thread of a node may do so. */
+  /** Whether to run the cluster's background jobs while this node leads it. Only one thread of a node may do so. */
   readonly runsJobs?: boolean | undefined;
 }
 

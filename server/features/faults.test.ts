@@ -32,7 +32,7 @@ describe('writes', () => {
     expect((await waiting).statusCode).toBe(201);
   });
 
-  test('whose fate is lost say by which key to ask again, and asking again gives the first answer', async () => {
+  test('with an unknown outcome name an idempotency key, and a retry with it returns the first response', async () => {
     const {
       app,
       apis: { cluster },
@@ -74,7 +74,7 @@ describe('writes', () => {
     expect((await ask(app, 'PUT', ENTRY, { value: 'v' })).statusCode).toBe(201);
   });
 
-  test('judge a value again when its type has changed behind the back of a follower', async () => {
+  test('validate a value again when a follower has not applied the change of its type', async () => {
     const {
       apis: { cluster, apps },
     } = start({ nodes: ['n1', 'n2'] });
@@ -95,7 +95,7 @@ describe('writes', () => {
     expect((await late).json()).toMatchObject({ type: 'text', revision: 5 });
   });
 
-  test('that are refused behind a held replica still name the entry', async () => {
+  test('that are refused on a paused replica still name the entry', async () => {
     const {
       apis: { cluster, apps },
     } = start({ nodes: ['n1', 'n2'] });
@@ -108,7 +108,7 @@ describe('writes', () => {
     expect(refused.headers['x-confman-version']).toBe('1:3');
   });
 
-  test('that are refused while the replica here leaves service name the version that judged them all the same', async () => {
+  test('that are refused while the local replica leaves service still name the version at which they were refused', async () => {
     const {
       app,
       apis: { cluster },
@@ -126,7 +126,7 @@ describe('writes', () => {
 });
 
 describe('a replica', () => {
-  test('that is not well answers nobody, and says why', async () => {
+  test('that is out of service refuses requests, with the reason', async () => {
     const {
       app,
       apis: { cluster },
@@ -197,7 +197,7 @@ describe('relays', () => {
     expect(codeOf(await ask(apps[0]!, 'GET', ENTRY, undefined, { 'x-confman-node': 'n3' }))).toBe('node-unreachable');
   });
 
-  test('whose answer is lost can be asked for again', async () => {
+  test('whose response is lost can be retried', async () => {
     const { app, apis: running } = start({ nodes: ['n1', 'n2'] });
     running.cluster.mute.add('n2');
     const lost = await ask(app, 'PUT', ENTRY, { value: 'v' }, { 'x-confman-node': 'n2' });

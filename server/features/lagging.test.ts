@@ -51,7 +51,7 @@ test('a node that is behind only in default sends nothing that another group has
   expect(await watch.next(({ event }) => event === 'change')).toBeNull();
 });
 
-test('a read with a satisfied token, and a write by current rules, ask the leader nothing', async () => {
+test('a read with a satisfied token, and a write by current rules, send no request to the leader', async () => {
   const { api, cluster, late, at } = await twoGroups();
   const { token } = await api.put(entry('shop'), { value: 'new' });
   for (const group of ['default', 'g']) late.holdApply(true, group);

@@ -1,4 +1,4 @@
-/** Every path answers with the methods that it accepts, even if it looks like another path with a name in it. */
+/** Every path responds with the methods that it accepts, even if it looks like another path with a name in it. */
 import { describe, expect, test } from 'vitest';
 import { TEST_ADMIN_SECRET } from '../engine/testing/test-cluster.ts';
 import { routeTable } from './route-table.ts';
@@ -8,8 +8,8 @@ const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'] as 
 const start = apiFixture();
 const headers = { authorization: `Bearer ${TEST_ADMIN_SECRET}` };
 
-describe('a method that a path does not take', () => {
-  test('is answered with those that it takes, on every path', async () => {
+describe('a method that a path does not allow', () => {
+  test('gets a response that lists the allowed methods, on every path', async () => {
     const { app } = start();
     const routes = routeTable(false);
     const wrong: string[] = [];

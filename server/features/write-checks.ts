@@ -56,7 +56,7 @@ export async function checkWrite(services: Services, call: WriteCall, write: Wri
   return { epoch, body: isDryRun ? checkDirectWrite(services, namespace, validated, keys) : validated };
 }
 
-/** Refuses a write that has to go through a change request. @param keys those that the command changes */
+/** Refuses a write that has to go through a change request. @param keys the keys that the command changes */
 function checkDirectWrite(services: Services, namespace: string, body: CommandBody, keys: readonly string[]): CommandBody {
   if (keys.length === 0) return body;
   const reviewed = checkDirectReview(services, namespace, body, keys);

@@ -29,7 +29,7 @@ declare module 'fastify' {
     sendFailure?: SendFailure | undefined;
   }
   interface FastifyInstance {
-    /** Answers requests that other nodes relay to this one. */
+    /** Handles requests that other nodes relay to this one. */
     relay: (request: RelayRequest) => Promise<RelayAnswer>;
   }
 }
@@ -67,7 +67,7 @@ function requireCurrentAccess({ services: { engine, settings } }: ApiRuntime, { 
     requireFreshEnough(engine.view(CLUSTER_GROUP), settings.staleMsMax);
 }
 
-/** Lets the caller in: at once as a rule, or when the returned promise resolves. Throws or rejects with the reason for a refusal. */
+/** Admits the caller: usually at once, otherwise when the returned promise resolves. Throws or rejects with the reason for a refusal. */
 function admit(api: ApiRuntime, request: ApiRequest, reply: ApiReply, right: Right): Promise<void> | null {
   const rulesEpoch = api.services.rules.epoch();
   if (request.raw.headers[RELAY_HEADER] !== undefined) return enter(request, relayedCaller(api, request, rulesEpoch), right);
@@ -125,7 +125,7 @@ function wellFormedConsistency(request: ApiRequest): ConsistencyRequest | null {
   }
 }
 
-/** Right for paths that do not exist. Below `/api` it is `read`, so that strangers learn nothing about the API. */
+/** Right for paths that do not exist. Below `/api` it is `read`, so that unauthenticated callers learn nothing about the API. */
 function rightOfUnknown(request: ApiRequest): Right {
   return (request.raw.url ?? '').startsWith('/api') ? 'read' : 'open';
 }

@@ -1,4 +1,4 @@
-/** Answers requests that could not be parsed as HTTP or arrived too slowly. For a server's `clientError` event. */
+/** Responds to requests that could not be parsed as HTTP or arrived too slowly. For a server's `clientError` event. */
 import { randomUUID } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import { PROBLEMS, type ProblemCode } from '../../lib/contract/problems.ts';

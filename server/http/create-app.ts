@@ -61,7 +61,7 @@ export function createApp<A extends ApiRuntime>(
   return app;
 }
 
-/** Answers requests that other nodes relay to this one. For `Engine.serveRelays`. */
+/** Handles requests that other nodes relay to this one. For `Engine.serveRelays`. */
 export function createRelayHandler(app: FastifyInstance): (request: RelayRequest) => Promise<RelayAnswer> {
   return app.relay;
 }

@@ -1,4 +1,4 @@
-/** Handles a request after authentication: reads parameters and body, calls the route or relays to another node, and sends the answer. */
+/** Handles a request after authentication: reads parameters and body, calls the route or relays to another node, and sends the response. */
 import { READER_NAME } from '../../lib/contract/schemas/readers.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import type { Call } from '../services/call.ts';
@@ -26,7 +26,7 @@ export function handlerOf<A extends ApiRuntime>(api: A, route: ApiRoute<A>): Han
     try {
       call = callOf(request, reply, caller, route);
       const answered = answerOf(api, route, names, request, reply, call);
-      // Reads on the hot path return their answer without a promise.
+      // Reads on the hot path return their response without a promise.
       if (answered instanceof Promise) void finish(api, route, request, reply, call, answered);
       else if (api.services.rules.knownEpoch === caller?.rulesEpoch) sendAnswer(api, request, reply, call, caller, answered);
       else void finish(api, route, request, reply, call, Promise.resolve(answered));
@@ -143,7 +143,7 @@ function bodyOf(route: AnyRoute, bytes: Buffer | null): unknown {
 type Relayed = { readonly request: ApiRequest; readonly reply: ApiReply; readonly call: Call; readonly body: Buffer | null };
 
 async function relayNamed(api: ApiRuntime, route: AnyRoute, node: string, relayed: Relayed): Promise<null> {
-  // A request is relayed once only: a relayed one is answered here or fails.
+  // A request is relayed once only: a relayed one is served here or fails.
   if (relayed.call.relayed) throw unreachable(node);
   if (route.kind === 'stream') {
     throw new ServiceError('invalid-parameter', 'a stream is served by the node that is asked: ask that node itself', {
@@ -160,7 +160,10 @@ function noteRefusedReader({ readers }: ApiRuntime, { method, params, raw }: Api
   if (method === 'GET' && namespace !== undefined && key === undefined && READER_NAME.test(name)) readers.refuse(name, namespace);
 }
 
-/** Has the leader serve a request. With an external log, a node that cannot reach it can still write, so one that is current does. */
+/**
+ * Forwards a request to the leader. With an external log, a node that cannot reach the leader can still write, so it serves the request
+ * itself if it is up to date.
+ */
 async function forward<A extends ApiRuntime>(
   api: A,
   route: ApiRoute<A>,
@@ -188,7 +191,7 @@ async function fail<A extends ApiRuntime>(
 ): Promise<void> {
   const { caller } = request;
   try {
-    // That something is absent is a result of a read too.
+    // A "not found" error is the result of a read too.
     if (call !== null && failure instanceof ServiceError && failure.read !== null && isRepeated(api, route, request, reply, call)) return;
     const error = call?.fallback === undefined ? failure : await outcomeOf(api.services, call, caller, failure);
     if (error instanceof ClientGone || reply.raw.destroyed || reply.raw.headersSent) {

@@ -56,7 +56,7 @@ describe('pumpStream', () => {
     expect([slow.written, slow.ended]).toEqual([['chunk 1', 'chunk 2', 'chunk 3'], true]);
   });
 
-  test('asks for no more while the client takes nothing, and goes on when it does', async () => {
+  test('pulls no more while the client reads nothing, and continues when it does', async () => {
     const slow = new SlowResponse();
     slow.takes = false;
     const source = counted(3);
@@ -70,7 +70,7 @@ describe('pumpStream', () => {
     expect([slow.listenerCount('drain'), slow.listenerCount('close')]).toEqual([0, 0]);
   });
 
-  test('cuts a client that stalls, and lets go of its source', async () => {
+  test('disconnects a client that stalls, and releases its source', async () => {
     const slow = new SlowResponse();
     slow.takes = false;
     const source = counted(1000);

@@ -42,7 +42,7 @@ function* piecesOf(chunk: string | Uint8Array): Generator<string | Uint8Array> {
   for (let start = 0; start < bytes.byteLength; start += PIECE_BYTES) yield bytes.subarray(start, start + PIECE_BYTES);
 }
 
-/** Writes all of `chunks` and ends the response. Ends early if the client is gone or stalls. */
+/** Writes all of `chunks` and ends the response. Ends early if the client disconnects or stalls. */
 export async function pumpStream(
   response: ServerResponse,
   chunks: AsyncIterable<string | Uint8Array> | Iterable<string | Uint8Array>,
@@ -134,7 +134,7 @@ class ResponseSink implements EventSink {
   }
 }
 
-/** Runs an event stream and ends the response. It ends early if the client is gone or stalls, or when `stopping` aborts. */
+/** Runs an event stream and ends the response. It ends early if the client disconnects or stalls, or when `stopping` aborts. */
 export async function sendEvents(
   response: ServerResponse,
   events: EventStream,

@@ -58,7 +58,7 @@ describe('parseQueryString', () => {
     expect({ ...parseQueryString('') }).toEqual({});
   });
 
-  test('takes no name for more than a name', () => {
+  test('gives no parameter name a special meaning', () => {
     const query = parseQueryString('__proto__=1&constructor=2');
     expect([Object.getPrototypeOf(query), query['__proto__'], query['constructor']]).toEqual([null, '1', '2']);
   });

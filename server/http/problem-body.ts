@@ -12,7 +12,7 @@ export function problemOf(code: ProblemCode, detail: string, requestId: string, 
   return { type: problemType(code), title, status, detail, instance: requestId, code, retryable, ...extras };
 }
 
-/** Fastify's own errors by their codes. They are faults of the request that occur before any code of this room runs. */
+/** Fastify's own errors by their codes. They are client errors that occur before any of our code runs. */
 const FROM_FASTIFY: Readonly<Record<string, readonly [ProblemCode, string]>> = {
   FST_ERR_CTP_BODY_TOO_LARGE: ['body-too-large', 'the body is larger than this resource accepts'],
   FST_ERR_CTP_INVALID_MEDIA_TYPE: ['unsupported-media-type', 'send the body as Content-Type: application/json'],

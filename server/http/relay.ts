@@ -1,4 +1,4 @@
-/** Relays requests that another node has to answer (`X-Confman-Node`, `On-Timeout: forward`), and answers those that others relay. */
+/** Relays requests that another node has to serve (`X-Confman-Node`, `On-Timeout: forward`), and serves those that others relay. */
 import { randomUUID } from 'node:crypto';
 import type { FastifyInstance } from 'fastify';
 import { MAX_WAIT_MS_DEFAULT } from '../../lib/contract/headers.ts';
@@ -16,7 +16,7 @@ import type { ApiRuntime } from './runtime.ts';
 import { PUBLIC_URL_HEADER, publicUrlOf } from './public-url.ts';
 import { changedCaller, narrowedCaller } from '../services/reauthorize.ts';
 
-/** Header of a relayed request that is injected on the answering node: a nonce that only its process knows and that works once. */
+/** Header of a relayed request that is injected on the serving node: a nonce that only its process knows and that works once. */
 export const RELAY_HEADER = 'x-confman-relayed';
 
 /** Headers that are relayed. Credentials are not: the authenticated principal is sent instead. */
@@ -39,10 +39,10 @@ const FORWARDED_HEADERS = [
   'x-confman-service',
 ];
 
-/** Headers of the answer that belong to the other connection. */
+/** Headers of the response that belong to the other connection. */
 const DROPPED_ANSWER_HEADERS = new Set(['connection', 'content-length', 'date', 'keep-alive', 'transfer-encoding', 'x-request-id']);
 
-/** Extra time for the answering node beyond the wait that the caller allows. */
+/** Extra time for the serving node beyond the wait that the caller allows. */
 const RELAY_SLACK_MS = 2_000;
 const FORWARD_WAIT_MS_MIN = 1_000;
 const POLL_INTERVAL_MS = 1_000;
@@ -52,14 +52,14 @@ export interface RelayInput {
   readonly reply: ApiReply;
   readonly call: Call;
   readonly body: Buffer | null;
-  /** The error for the caller if the other node does not answer. */
+  /** The error for the caller if the other node does not respond. */
   readonly instead: ServiceError;
   /** Whether this node has waited already. The other one then gets a minimum of time, even if the caller's is over. */
   readonly waited: boolean;
   readonly route?: Pick<AnyRoute, 'isLongPoll'>;
 }
 
-/** Has another node answer, and passes its answer on. */
+/** Relays a request to another node, and passes its response on. */
 export async function relayTo(api: ApiRuntime, node: string, input: RelayInput): Promise<void> {
   const { request, reply, call, route } = input;
   const pollMs = route?.isLongPoll === true ? longPollMs(request.raw) : 0;
@@ -96,7 +96,7 @@ async function exchange(api: ApiRuntime, node: string, { request, call, body, in
     const value = request.headers[name];
     if (typeof value === 'string') headers[name] = value;
   }
-  // With an idempotency key, the caller can ask again if the outcome stays unknown.
+  // With an idempotency key, the caller can retry if the outcome stays unknown.
   if (isWrite(request)) headers['idempotency-key'] ??= Buffer.from(api.services.sources.randomBytes(16)).toString('hex');
   const onTimeout = waited ? 'fail' : call.consistency.onTimeout;
   headers['x-confman-on-timeout'] = onTimeout;

@@ -10,6 +10,6 @@ test.each<[string, unknown, string]>([
   ['a body without one of several words', { value: '' }, '/type: it is missing'],
   ['a field of another type', { value: 7, type: 'text' }, '/value: Invalid input: expected string, received number'],
   ['an unknown field', { value: '', type: 'text', 'a/b': 1 }, '/a~1b: this field is not known here'],
-])('%s is told what is wrong with it', (_what, body, detail) => {
+])('%s gets an error that names the mistake', (_what, body, detail) => {
   expect(() => checkBody(Schema, body)).toThrow(detail);
 });

@@ -1,4 +1,4 @@
-/** Parses and validates JSON bodies. Errors name the place of each fault. */
+/** Parses and validates JSON bodies. Errors name the location of each mistake. */
 import { isUtf8 } from 'node:buffer';
 import type * as z from 'zod';
 import type { ProblemDetailError } from '../../lib/contract/schemas/problem.ts';
@@ -28,7 +28,7 @@ export function parseJson(bytes: Buffer): unknown {
 /**
  * Validates a body.
  *
- * @throws ServiceError `invalid-body` with a JSON Pointer for each fault
+ * @throws ServiceError `invalid-body` with a JSON Pointer for each error
  */
 export function checkBody<T>(schema: z.ZodType<T>, value: unknown): T {
   // Options slow down every parse, and only errors need them.

@@ -139,7 +139,7 @@ export function checkParams(names: readonly ParameterName[], params: Readonly<Re
 /** Reason of every abort. The default one captures a stack trace, which is a tenth of the cost of a waiting read. */
 const CLOSED = new DOMException('the response is closed', 'AbortError');
 
-/** Returns a function for a signal that aborts if the client leaves before it has its answer. The signal is made on first use. */
+/** Returns a function for a signal that aborts if the client leaves before it has its response. The signal is made on first use. */
 export function goneSignal(reply: Pick<ApiReply, 'raw'>): () => AbortSignal {
   let controller: AbortController | null = null;
   return () => {
@@ -193,7 +193,7 @@ function resourceOf(route: AnyRoute, params: Readonly<Record<string, string>>): 
 /** Path of each route, split into the text between its parameters and their names, in turn. */
 const pathPieces = new WeakMap<AnyRoute, readonly string[]>();
 
-/** Clock value that the caller sends back from an earlier answer. */
+/** Clock value that the caller sends back from an earlier response. */
 function clockOf(request: ApiRequest): ClockValue | null {
   const text = header(request.raw, 'x-confman-clock');
   if (text === undefined) return null;

@@ -1,4 +1,4 @@
-/** Sends answers and problems, with the headers that all of them carry. */
+/** Sends responses and problems, with the headers that all of them carry. */
 import type { ServerResponse } from 'node:http';
 import { TLSSocket } from 'node:tls';
 import type { LogPosition } from '../../lib/contract/model.ts';
@@ -30,9 +30,9 @@ function isCopiedWhole({ socket }: ServerResponse, text: string | Buffer): boole
 }
 
 /**
- * Sends a complete answer. Fastify's reply pipeline is left out: it adds nothing here, and costs more than the rest of a read.
+ * Sends a complete response. Fastify's reply pipeline is left out: it adds nothing here, and costs more than the rest of a read.
  *
- * @param headers those that other answers do not have
+ * @param headers those that other responses do not have
  */
 function write(api: ApiRuntime, request: ApiRequest, reply: ApiReply, status: number, headers: HeaderList, body: TextBody): void {
   const { text, bytes = Buffer.byteLength(text) } = body;
@@ -49,7 +49,7 @@ function write(api: ApiRuntime, request: ApiRequest, reply: ApiReply, status: nu
   api.metrics.durations(request.method, request.routeOptions.url ?? 'none', status).answered(request.startedMs);
 }
 
-/** Sends an answer of another protocol, with the headers that all answers carry. */
+/** Sends a response of another protocol, with the headers that all responses carry. */
 export function answerText(
   api: ApiRuntime,
   request: ApiRequest,
@@ -71,7 +71,7 @@ function pushAll(headers: HeaderList, more: Readonly<Record<string, string>> | n
   for (const name of Object.keys(more)) headers.push(name, more[name] ?? '');
 }
 
-/** Sends the answer to a call. A stream stays open until its source ends. */
+/** Sends the response to a call. A stream stays open until its source ends. */
 export function sendAnswer(
   api: ApiRuntime,
   request: ApiRequest,
@@ -153,7 +153,7 @@ async function endStream(
   }
 }
 
-/** Whether the answer is valid for this request only, so that it must not be stored. */
+/** Whether the response is valid for this request only, so that it must not be stored. */
 function isConstrained(call: Call | null, { read }: Pick<Answer, 'read'>): boolean {
   if (call === null || (read !== null && (read.mode !== 'eventual' || read.restricted === true))) return true;
   const { token, mode } = call.consistency;
@@ -169,13 +169,13 @@ function factsOf(api: ApiRuntime, caller: Caller, { read, wrote }: Pick<Answer, 
   return { group: CLUSTER_GROUP, position: positionNow(api, caller), mode: null, waitedMs: null };
 }
 
-/** Applied position for answers that depend on no group's state. */
+/** Applied position for responses that depend on no group's state. */
 function positionNow(api: ApiRuntime, caller: Caller): LogPosition {
   const now = api.services.replicas.position(CLUSTER_GROUP);
   return caller.applied !== null && caller.applied.index >= now.index ? caller.applied : now;
 }
 
-/** Sends a problem. If `caller` is null, the request is not authenticated and the answer says nothing about the state. */
+/** Sends a problem. If `caller` is null, the request is not authenticated and the response says nothing about the state. */
 export function sendProblem(
   api: ApiRuntime,
   request: ApiRequest,
@@ -195,7 +195,7 @@ export function sendProblem(
   const headers: HeaderList = [];
   headers.push('cache-control', NO_STORE, 'vary', VARY, 'content-type', PROBLEM_TYPE);
   const { decidedAt } = error;
-  // The state that judged the request is known even if this node's replica has left service since. What the replica has now is not.
+  // The state that decided the request is known even if this node's replica has left service since. What the replica has now is not.
   const isKnown = decidedAt !== null || error.read !== null || api.services.engine.view(CLUSTER_GROUP).condition === 'ok';
   if (caller !== null && isKnown) {
     const wrote =

@@ -1,4 +1,4 @@
-/** Answers of routes, before their headers are written. */
+/** Responses of routes, before their headers are written. */
 import type { LogPosition } from '../../lib/contract/model.ts';
 import type { ReadFacts } from '../services/errors.ts';
 import type { ReadResult, WriteResult } from '../services/call.ts';
@@ -18,7 +18,7 @@ export type Body =
   | { readonly kind: 'text'; readonly text: string | Buffer; readonly contentType: string; readonly bytes?: number }
   | { readonly kind: 'events'; readonly events: EventStream }
   | { readonly kind: 'lines'; readonly lines: AsyncIterable<unknown> }
-  /** Content of a file. The answer has its size in `Content-Length`. */
+  /** Content of a file. The response has its size in `Content-Length`. */
   | { readonly kind: 'bytes'; readonly chunks: AsyncIterable<Uint8Array>; readonly sizeBytes: number; readonly contentType: string }
   | { readonly kind: 'none' };
 
@@ -45,18 +45,18 @@ export function cachedJsonBody({ rendered }: ReadResult<unknown>, render: () => 
   return rendered === undefined ? jsonBody(render()) : { kind: 'text', text: rendered.text, contentType: JSON_TYPE, bytes: rendered.bytes };
 }
 
-/** Answer to a read: its data as JSON. */
+/** Response to a read: its data as JSON. */
 export function readAnswer(read: ReadResult<unknown>, headers: Readonly<Record<string, string>> | null = null): Answer {
   return { status: 200, body: jsonBody(read.data), headers, read, wrote: null };
 }
 
-/** Answer to a write: its data as JSON, `version` included. */
+/** Response to a write: its data as JSON, `version` included. */
 export function wroteAnswer(result: WriteResult<unknown>, status = 200, headers: Readonly<Record<string, string>> | null = null): Answer {
   const { group, position, also, replayed, clock, clockIgnored } = result;
   return { status, body: jsonBody(result.data), headers, read: null, wrote: { group, position, also, replayed, clock, clockIgnored } };
 }
 
-/** Answer that depends on no group's state. */
+/** Response that depends on no group's state. */
 export function plainAnswer(value: unknown, status = 200, headers: Readonly<Record<string, string>> | null = null): Answer {
   return { status, body: jsonBody(value), headers, read: null, wrote: null };
 }

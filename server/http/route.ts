@@ -26,14 +26,14 @@ export interface RouteContext<Q, B, A extends ApiRuntime = ApiRuntime> {
 export interface AnswerDeclaration {
   readonly description: string;
   readonly schema?: z.ZodType | undefined;
-  /** Media types of the answer besides JSON. */
+  /** Media types of the response besides JSON. */
   readonly media?: readonly string[] | undefined;
 }
 
 /**
  * - `read`: obeys the consistency headers.
  * - `write`: goes through the log.
- * - `node`: about this node or the cluster, answered from memory.
+ * - `node`: about this node or the cluster, served from memory.
  * - `stream`: stays open; never relayed.
  */
 export type RouteKind = 'read' | 'write' | 'node' | 'stream';

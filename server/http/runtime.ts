@@ -54,7 +54,7 @@ export interface ApiRuntime {
   /** Aborts when the node stops, and ends every stream. */
   readonly stopping: AbortSignal;
   /**
-   * Takes one of the places for event streams. The returned function gives it back; calling it twice does no harm. Throws
+   * Takes one of the slots for event streams. The returned function gives it back; calling it twice does no harm. Throws
    * `too-many-streams`.
    */
   readonly takeStream: () => () => void;

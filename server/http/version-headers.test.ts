@@ -5,7 +5,7 @@ import { VersionHeaders } from './version-headers.ts';
 const VIEW = { group: 'default', role: 'follower', stale: false, contactMs: null, commitIndex: 95, appliedIndex: 93 };
 const IDENTITY = { group: 'default', clusterId: '0123abcd', lineages: [{ id: 'e1', forkIndex: null }] };
 
-test('an answer from an older state than the replica has by now says how old it is', () => {
+test('a response from an older state than the replica has by now says how old it is', () => {
   const engine = { nodeId: 'n1', view: () => VIEW, identity: () => IDENTITY } as unknown as Engine;
   const headers = new VersionHeaders(engine, { epoch: 0 });
   const replicaOf = (mode: 'eventual' | null, index: number): string | undefined => {
@@ -15,6 +15,6 @@ test('an answer from an older state than the replica has by now says how old it 
   };
   expect(replicaOf('eventual', 93)).toBe('n1;role=follower;group=default;lag=2');
   expect(replicaOf('eventual', 40)).toBe('n1;role=follower;group=default;lag=55');
-  // A write tells its own position, and nothing was read for it.
+  // A write reports its own position, and nothing was read for it.
   expect(replicaOf(null, 40)).toBe('n1;role=follower;group=default;lag=2');
 });

@@ -1,4 +1,4 @@
-/** Response headers about consistency: the state that an answer reflects, and how fresh its replica is. */
+/** Response headers about consistency: the state that a response reflects, and how fresh its replica is. */
 import type { ConsistencyMode, LogPosition } from '../../lib/contract/model.ts';
 import { REGISTRY_GROUP, formatVersion } from '../../lib/contract/token.ts';
 import type { Engine, GroupView } from '../engine/types.ts';
@@ -21,7 +21,7 @@ const SECURITY_HEADERS: readonly string[] = [
   'no-referrer',
 ];
 
-/** Headers of every answer, with the id and the trace of its request. */
+/** Headers of every response, with the id and the trace of its request. */
 export function commonHeaders(requestId: string, traceparent: string | undefined): HeaderList {
   const headers = [...SECURITY_HEADERS, 'x-request-id', requestId];
   if (traceparent !== undefined) headers.push('traceparent', traceparent);
@@ -31,11 +31,11 @@ export function commonHeaders(requestId: string, traceparent: string | undefined
 export interface AnswerFacts {
   readonly group: string;
   readonly position: LogPosition;
-  /** States of the other groups that the answer reflects. */
+  /** States of the other groups that the response reflects. */
   readonly also?: readonly GroupFacts[] | undefined;
-  /** Member of `X-Confman-Replica` for the replica that answered; undefined if it is this node's. */
+  /** Member of `X-Confman-Replica` for the replica that served the read; undefined if it is this node's. */
   readonly replica?: string | undefined;
-  /** Consistency mode of the read; null for other answers. */
+  /** Consistency mode of the read; null for other responses. */
   readonly mode: ConsistencyMode | null;
   readonly waitedMs: number | null;
 }
@@ -59,7 +59,7 @@ export class VersionHeaders {
     this.#node = item(engine.nodeId);
   }
 
-  /** Adds the headers of an authenticated answer to `target`. */
+  /** Adds the headers of an authenticated response to `target`. */
   write(target: HeaderList, facts: AnswerFacts): void {
     const { group, also = [] } = facts;
     const history = historyOf(this.#engine, group);

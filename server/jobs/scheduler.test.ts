@@ -26,7 +26,7 @@ function running({ isLeft = false, leads = true } = {}) {
   return { loop, listeners, rounds: () => rounds, write: () => [...listeners].forEach((listener) => listener(1)) };
 }
 
-test('looks for moves soon after a write to `default`, and once a second without one', async () => {
+test('checks for moves soon after a write to `default`, and once a second without one', async () => {
   const { rounds, write } = running();
   await vi.advanceTimersByTimeAsync(50);
   expect(rounds()).toBe(1);
@@ -61,7 +61,7 @@ test('after it has stopped, it neither listens nor makes a round', async () => {
   expect(rounds()).toBe(1);
 });
 
-test('a node that does not lead hears of no write, and looks once a second whether it leads now', async () => {
+test('a node that does not lead is notified of no write, and checks once a second whether it leads now', async () => {
   const { rounds, listeners } = running({ leads: false });
   await vi.advanceTimersByTimeAsync(3_100);
   expect(listeners.size).toBe(0);

@@ -162,7 +162,7 @@ function workload(seed: number, length: number): Command[] {
 const MODES: readonly CrashMode[] = ['keep-all', 'lose-unsynced', 'tear-prefix', 'tear-sectors'];
 
 describe('a log that crashes', () => {
-  test.each(MODES)('at any step of a long run and again later holds what it must: %s', (crashMode) => {
+  test.each(MODES)('at any step of a long run and again later retains what it must: %s', (crashMode) => {
     let retired = 0;
     for (let seed = 1; seed <= 3; seed += 1) {
       const commands = workload(seed, 30);
@@ -179,7 +179,7 @@ describe('a log that crashes', () => {
     expect(retired).toBeGreaterThan(100);
   });
 
-  test('at any step of its disk holds what it must, while segments are retired and reused', () => {
+  test('at any step of its disk retains what it must, while segments are retired and reused', () => {
     const finished = (stopAt: number): boolean => {
       const world = new World(1024, 0);
       let steps = 0;
@@ -247,7 +247,7 @@ describe('a log that crashes', () => {
     expect(wiped).toBeGreaterThan(0);
   });
 
-  test('holds everything acknowledged and a prefix of the rest, whatever happens', () => {
+  test('retains everything acknowledged and a prefix of the rest, whatever happens', () => {
     fc.assert(
       fc.property(
         fc.constantFrom(1024, 2048, 16_384),

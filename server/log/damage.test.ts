@@ -42,7 +42,7 @@ class Fixture {
     damage(disk);
     try {
       const state = describeState(MemoryLogStore.open(disk, { segmentBytes: this.segmentBytes }));
-      // The first opening has cut the damaged tail durably, so the second one finds the same state.
+      // The first opening has truncated the damaged tail durably, so the second one finds the same state.
       scheduler.run();
       disk.crash('lose-unsynced');
       if (describeState(MemoryLogStore.open(disk, { segmentBytes: this.segmentBytes })) !== state)
@@ -86,7 +86,7 @@ async function threeBatches(): Promise<Fixture> {
 }
 
 describe('a flipped bit', () => {
-  test('is damage anywhere but in the very last record, which is cut', async () => {
+  test('is damage anywhere but in the very last record, which is truncated', async () => {
     const fixture = await threeBatches();
     const offsets = fixture.records(FIRST);
     const end = offsets.at(-1)!;
@@ -233,7 +233,7 @@ describe('files', () => {
       .map(({ name }) => name)
       .filter((name) => name.endsWith('.seg'));
 
-  test('are missed wherever in the log they are', async () => {
+  test('that are missing are detected anywhere in the log', async () => {
     const fixture = await manySegments();
     const names = segments(fixture);
     expect(names.length).toBeGreaterThan(5);

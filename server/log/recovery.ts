@@ -8,7 +8,7 @@ import type { Segment } from './segment-set.ts';
 import { LogCorruptionError } from './types.ts';
 
 /**
- * Opens a log: verifies all records, tells a torn tail from damage, cuts the tail and makes the rest durable.
+ * Opens a log: verifies all records, tells a torn tail from damage, truncates the tail and makes the rest durable.
  *
  * The writer has at most one batch under way. Each record's lag says up to which sequence number everything had been synced when it was
  * written. After a bad record there can be:
@@ -34,7 +34,7 @@ export interface Recovered {
   readonly lastSequence: number;
   /** Whether the log was closed cleanly. */
   readonly closedCleanly: boolean;
-  /** Size of the torn tail that was cut. */
+  /** Size of the torn tail that was truncated. */
   readonly cutBytes: number;
 }
 
@@ -125,7 +125,7 @@ class Walk {
   /** Position of the first record that no later record proves to have been synced. */
   #unproven: Position = { segment: 0, offset: SEGMENT_HEADER_BYTES };
   #provenThrough = 0;
-  /** Expected sequence number; null before the first record of a log whose oldest segments are gone. */
+  /** Expected sequence number; null before the first record of a log whose oldest segments were removed. */
   #expected: number | null;
   #torn = false;
   closedCleanly = false;
@@ -267,15 +267,15 @@ class Walk {
   }
 
   /**
-   * Cuts a torn tail and writes the last unproven batch again. A killed process may have left it in the page cache only, even after a
+   * Truncates a torn tail and writes the last unproven batch again. A killed process may have left it in the page cache only, even after a
    * failed sync, and from now on it counts as durable.
    *
-   * @returns the number of bytes that were cut
+   * @returns the number of bytes that were truncated
    */
   repair(): number {
     let cut = 0;
     if (this.#torn) {
-      // The last segment is cut first, so that a crash in between leaves a tail that is still torn.
+      // The last segment is truncated first, so that a crash in between leaves a tail that is still torn.
       for (let i = this.#segments.length - 1; i >= this.#tail.segment; i -= 1) {
         cut += zeroFrom(this.#segment(i), i === this.#tail.segment ? this.#tail.offset : SEGMENT_HEADER_BYTES);
       }
@@ -300,7 +300,7 @@ class Walk {
   }
 }
 
-/** Fills a segment durably with zeros, from `offset` to its last other byte. Returns how many bytes that were. */
+/** Fills a segment durably with zeros, from `offset` to its last non-zero byte. Returns the number of bytes. */
 function zeroFrom(segment: Segment, offset: number): number {
   const bytes = segment.file.read(0, segment.file.size());
   const end = lastNonZero(bytes, offset) + 1;

@@ -60,7 +60,7 @@ export class SegmentLog implements LogStore {
   #trims = false;
   #closed = false;
   #failure: Error | null = null;
-  /** Size of the torn tail that opening cut, for the node's own log. */
+  /** Size of the torn tail that was truncated on opening, for diagnostics. */
   readonly cutBytes: number;
 
   /**
@@ -132,7 +132,7 @@ export class SegmentLog implements LogStore {
 
   compact(group: string, to: number, confState: ConfState): void {
     assert(!this.#closed, 'compaction of a closed log');
-    // After a failure nothing more is written, even if the owner has not been told of it yet.
+    // After a failure nothing more is written, even if the owner has not been notified of it yet.
     if (this.#failure !== null) return;
     const state = this.#groups.byName(group);
     if (to <= state.base().index) return;

@@ -48,7 +48,7 @@ export interface AppendOptions {
 
 /**
  * The log of all groups of a node. It has one writer, and one `append` at a time. It exists in segment files and in memory, and one suite
- * judges both.
+ * tests both.
  */
 export interface LogStore {
   /** Names of the groups that have any record. */

@@ -3,7 +3,7 @@ import { DataDirError } from '../libraries/disk/errors.ts';
 import { StateFormatError, StateWriteError } from '../state/errors.ts';
 import { describeFailure } from './describe-failure.ts';
 
-test('says what an operator can act on in one line, and where it happened otherwise', () => {
+test('describes an error that an operator can fix in one line, and any other with its stack trace', () => {
   expect(describeFailure(new DataDirError('locked', 'the data directory is in use'))).toBe('the data directory is in use');
   expect(describeFailure(Object.assign(new Error('listen: address already in use'), { code: 'EADDRINUSE' }))).toBe(
     'listen: address already in use',

@@ -18,12 +18,11 @@ export interface DiskState {
 
 const LOOK_MS = 500;
 /**
- * Number of looks at the disk for each measurement of the directory's size. Measuring is slow, since it looks at every file, and only
- * people read the size.
+ * Number of polls per measurement of the directory's size. Measuring is slow, since it visits every file, and the size is only displayed.
  */
 const SIZE_EVERY = 20;
 
-/** Looks at the disk a few times a second, so that no request has to wait for it. */
+/** Polls the disk a few times a second, so that no request has to wait for it. */
 export class DiskWatch {
   readonly #dir: string;
   readonly #reserveBytes: number;
@@ -102,7 +101,7 @@ export class DiskWatch {
       }
       this.#state = { freeBytes, dataBytes, full, isShort: freeBytes < this.#reserveBytes, limit };
     } catch {
-      // A file may vanish between listing and looking, and a state may close in between. The next look then has the right sizes.
+      // A file may vanish between `readdir` and `stat`, and a state may close meanwhile. The next poll then has the right sizes.
     }
   }
 }

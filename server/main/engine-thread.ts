@@ -1,6 +1,6 @@
 /**
- * Code that all threads with an engine share, whether the nodes keep the log or a store does: the clock, timers and random numbers that the
- * engine gets as arguments, the data directory, and the orders of the main thread.
+ * Code shared by the Raft and external-log engine threads: the clock, timers and random numbers that are injected into the engine, the data
+ * directory, and the handling of messages from the main thread.
  */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -140,7 +140,7 @@ export function retentionOf({ historyKeep, auditKeepMs: auditMs }: NodeSettings)
   return { revisionsPerKey: historyKeep.revisionsMax, revisionsMs: historyKeep.ageMsMax, auditMs };
 }
 
-/** Carries out the orders of the main thread, and tells it that this thread has started. */
+/** Handles messages from the main thread, and notifies it that this thread has started. */
 export function onMainThreadMessage(
   settings: NodeSettings,
   watch: CertificateWatch,

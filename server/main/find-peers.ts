@@ -12,7 +12,7 @@ import type { FindPeers } from '../replica/cluster/joining.ts';
 const ASK_MS = 5000;
 const ANSWER_BYTES_MAX = 64 * 1024;
 
-/** @returns a function that asks one address after the other; it rejects with the answers or errors of all of them */
+/** @returns a function that asks one address after the other; it rejects with the responses or errors of all of them */
 export function findPeers({
   settings,
   secret,
@@ -65,7 +65,7 @@ export function findPeers({
   };
 }
 
-/** Reads an answer of limited length, because the other side has not proved its identity yet. */
+/** Reads a response of limited length, because the other side has not proved its identity yet. */
 async function textOf({ body }: FetchAnswer): Promise<string> {
   if (body === null) return '';
   const reader = body.getReader();

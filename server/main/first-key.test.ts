@@ -51,7 +51,7 @@ test('the first key is offered until the state holds it, and shown once', () => 
   expect([listeners.size, isKept()]).toEqual([0, false]);
 });
 
-test('a key that the cluster did not take is never shown, and not kept', () => {
+test('a key that the cluster did not accept is never shown, and its file is removed', () => {
   const { engine, state, listeners } = replica();
   state.readable = true;
   state.first = { secretHash: hashSecret('confman_other') };

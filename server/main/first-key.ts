@@ -1,6 +1,6 @@
 /**
- * The first admin key of a cluster that is started without one. A node draws it before it knows whether the cluster will take it, and stores
- * it beside its data until that is known: the cluster keeps only a hash, and a node may end before it has shown the key.
+ * The first admin key of a cluster that is started without one. A node generates it before it knows whether the cluster will take it, and
+ * stores it beside its data until that is known: the cluster keeps only a hash, and a node may end before it has shown the key.
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Modules with which requests are answered. They are large, so the main thread loads them while the other threads start, and the web thread
- * when a page needs the API.
+ * Modules that serve requests. They are large, so the main thread loads them while the other threads start, and the web thread when a page
+ * needs the API.
  */
 export { createRelayHandler } from '../http/create-app.ts';
 export { nodeApi } from './api.ts';

@@ -12,7 +12,7 @@ test('an API is loaded by its first request, once for all of them', async () => 
   expect(inject.mock.calls).toEqual([[{ url: '/a' }], [{ url: '/b' }]]);
 });
 
-test('an API that cannot be loaded is told of, so that its thread is started again', async () => {
+test('an API that cannot be loaded is reported, so that its thread is started again', async () => {
   const failed = vi.fn<(error: unknown) => void>();
   const api = lazyApi(() => Promise.reject(new Error('no such file')), failed);
   const answers = await Promise.allSettled([api.inject({ url: '/a' }), api.inject({ url: '/b' })]);

@@ -1,4 +1,4 @@
-/** Entry of the consensus thread if a store keeps the log: the store, the state database, peer sockets, the tick loop. */
+/** Entry of the consensus thread with an external log: the store, the state database, peer sockets, the tick loop. */
 import { randomBytes } from 'node:crypto';
 import { workerData } from 'node:worker_threads';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';

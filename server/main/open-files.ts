@@ -4,7 +4,7 @@ import { CONNECTIONS_MAX } from '../http/limits.ts';
 
 const STREAMS = { least: 10_000, most: 20_000, otherConnections: 4_000 } as const;
 
-/** Returns how many files this process may open at the same time; Infinity where the system has no such limit, or does not tell. */
+/** Returns how many files this process may open at the same time; Infinity where the system has no such limit, or does not report it. */
 export function openFilesMax(read = () => readFileSync('/proc/self/limits', 'utf8')): number {
   try {
     return Number(/^Max open files\s+(\d+)/m.exec(read())?.[1] ?? Infinity);

@@ -40,7 +40,7 @@ function running(
   return { certificates, taken, said };
 }
 
-test('renewed certificates are taken over when all are there and fit together', async () => {
+test('renewed certificates are loaded when all are there and fit together', async () => {
   const authority = new TestAuthority();
   const { certificates, taken, said } = running(authority.issue('n1'));
   const renewed = authority.issue('n1');
@@ -65,7 +65,7 @@ test('renewed certificates that other nodes would refuse replace none that they 
   expect(said).toEqual(['peer-tls-not-reloaded: other nodes refuse this certificate as a server: certificate has expired']);
 });
 
-test('a node that starts with a certificate that other nodes refuse says so, and takes the next one', async () => {
+test('a node that starts with a certificate that other nodes refuse logs that, and loads the next one', async () => {
   const authority = new TestAuthority();
   const watch = new CertificateWatch('n1', () => undefined);
   const { certificates, taken, said } = running(authority.issue('n1', { expired: true }), watch);

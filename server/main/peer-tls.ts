@@ -1,4 +1,4 @@
-/** Certificates between nodes, as their files have them. */
+/** Loads and reloads the certificates that nodes use between each other. */
 import { readFileSync } from 'node:fs';
 import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { SettingsError } from '../libraries/config/sources.ts';
@@ -43,7 +43,7 @@ export interface PeerCertificatesOptions {
   readonly onUsed?: ((tls: PeerTls) => void) | undefined;
 }
 
-/** Takes over renewed certificates while the node runs. */
+/** Loads renewed certificates while the node runs. */
 export class PeerCertificates {
   readonly #options: PeerCertificatesOptions;
   /** Certificates in force, if other nodes accept that of this one. */

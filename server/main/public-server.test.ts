@@ -73,7 +73,7 @@ describe('the public port', () => {
     }
   });
 
-  test('tells browsers to come back by HTTPS only where it is asked to, and over HTTPS', async () => {
+  test('sends HSTS only if it is configured, and only over HTTPS', async () => {
     const files = certificates();
     const { ca } = files;
     const told = async (request: NodeJS.EventEmitter): Promise<unknown> => (await answer(request)).headers['strict-transport-security'];
@@ -91,21 +91,21 @@ describe('the public port', () => {
     ['TRACE', '/', 'ok'],
     ['OPTIONS', '*', 'ok'],
     ['GET', '/%', 'ok'],
-  ])('gives pages to those who look at them, and all else to the API: %s %s', async (method, path, expected) => {
+  ])('routes GET and HEAD of pages to the web thread, and all else to the API: %s %s', async (method, path, expected) => {
     const web = { open: true, handle: (_request: unknown, response: ServerResponse) => void response.setHeader('from', 'page').end() };
     const port = await serve(null, {}, web);
     const response = await answer(requestHttp({ host: HOST, port, method, path }).end());
     expect(response.headers['from'] ?? 'ok').toBe(expected);
   });
 
-  test('keeps idle connections for as long as it is told', async () => {
+  test('keeps idle connections for the configured time', async () => {
     const agent = new Agent({ keepAlive: true });
     ends.push(() => agent.destroy());
     const { headers } = await answer(getHttp({ host: HOST, port: await serve(null, { keepAliveMs: 660_000 }), agent }));
     expect(headers['keep-alive']).toBe('timeout=660');
   });
 
-  test('refuses connections beyond its limit, says so, and takes others when one has ended', async () => {
+  test('refuses connections beyond its limit, reports that, and accepts others when one has ended', async () => {
     const refused = vi.fn<() => void>();
     const port = await serve(null, {}, null, { connectionsMax: 1, onRefused: refused });
     const first = connect(port, HOST);
@@ -119,26 +119,30 @@ describe('the public port', () => {
     await vi.waitFor(async () => expect((await answer(getHttp({ host: HOST, port, agent: false }))).statusCode).toBe(200));
   });
 
-  test('cuts hundreds of clients that never end their headers, and answers everybody else meanwhile', { timeout: 60_000 }, async () => {
-    const port = await serve(null);
-    const slow = Array.from({ length: SLOW }, () => connect(port, HOST));
-    ends.push(() => slow.forEach((socket) => socket.destroy()));
-    const said = slow.map(async (socket: Socket) => {
-      socket.setEncoding('utf8').on('error', () => undefined);
-      let text = '';
-      socket.on('data', (chunk: string) => (text += chunk));
-      await once(socket, 'connect');
-      socket.write('GET /health HTTP/1.1\r\nHost: x\r\nX-Slow: ');
-      await once(socket, 'close');
-      return text.split('\r\n', 1)[0];
-    });
-    await Promise.all(slow.map(async (socket) => (socket.connecting ? once(socket, 'connect') : undefined)));
-    for (let at = 0; at < 20; at += 1) {
-      const { statusCode } = await answer(getHttp({ host: HOST, port, path: '/health', agent: false }));
-      expect(statusCode).toBe(200);
-    }
-    expect(new Set(await Promise.all(said))).toEqual(new Set(['HTTP/1.1 408 Request Timeout']));
-  });
+  test(
+    'disconnects hundreds of clients that never end their headers, and answers everybody else meanwhile',
+    { timeout: 60_000 },
+    async () => {
+      const port = await serve(null);
+      const slow = Array.from({ length: SLOW }, () => connect(port, HOST));
+      ends.push(() => slow.forEach((socket) => socket.destroy()));
+      const said = slow.map(async (socket: Socket) => {
+        socket.setEncoding('utf8').on('error', () => undefined);
+        let text = '';
+        socket.on('data', (chunk: string) => (text += chunk));
+        await once(socket, 'connect');
+        socket.write('GET /health HTTP/1.1\r\nHost: x\r\nX-Slow: ');
+        await once(socket, 'close');
+        return text.split('\r\n', 1)[0];
+      });
+      await Promise.all(slow.map(async (socket) => (socket.connecting ? once(socket, 'connect') : undefined)));
+      for (let at = 0; at < 20; at += 1) {
+        const { statusCode } = await answer(getHttp({ host: HOST, port, path: '/health', agent: false }));
+        expect(statusCode).toBe(200);
+      }
+      expect(new Set(await Promise.all(said))).toEqual(new Set(['HTTP/1.1 408 Request Timeout']));
+    },
+  );
 });
 
 describe('raw connections to the API', () => {

@@ -12,7 +12,7 @@ import type { WebProxy } from './web-proxy.ts';
 export interface PublicServerOptions {
   readonly settings: NodeSettings;
   readonly api: FastifyInstance;
-  /** Way to the web thread; null if the node serves only the API. */
+  /** Proxy to the web thread; null if the node serves only the API. */
   readonly web: WebProxy | null;
   /** Most open connections. More are refused. */
   readonly connectionsMax: number;
@@ -52,7 +52,7 @@ export class PublicServer {
     const batches = new RequestBatches();
     const handle = (request: IncomingMessage, response: ServerResponse): void => {
       const { method = '', url = '/' } = request;
-      // Pages are only looked at. What else a client wants of them, the API refuses with a reason.
+      // Pages accept only GET and HEAD. Other methods go to the API, which refuses them with a reason.
       const forPage = !isApiPath(url) && (method === 'GET' || method === 'HEAD');
       // While the pages are unavailable, this thread answers requests to the API itself.
       const forWeb = forPage || (throughNext && web.open && isApiPath(url));

@@ -1,4 +1,4 @@
-/** The certificate of the public port, as its files have it. */
+/** Reads and validates the certificate of the public port. */
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
@@ -28,7 +28,7 @@ export function checkPublicCertificate({ tls }: Pick<NodeSettings, 'tls'>): void
   if (fault !== null) throw new SettingsError([`tls-cert: ${fault}`]);
 }
 
-/** Says why clients would refuse the next certificate; null if it is no worse than the current one. A proxy may use other names. */
+/** Returns why clients would refuse the next certificate; null if it is no worse than the current one. A proxy may use other names. */
 export function replacementFault(current: PublicTls, next: PublicTls, advertiseUrl: string, wallMs: WallMs): string | null {
   const [before, after] = [new X509Certificate(current.cert), new X509Certificate(next.cert)];
   const host = new URL(advertiseUrl).hostname.replaceAll(/[[\]]/g, '');

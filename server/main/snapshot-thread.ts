@@ -1,4 +1,4 @@
-/** Entry of a copy thread. It does one job and sends one answer, or serves orders until it is ended. */
+/** Entry of a snapshot thread. It does one job and sends one response, or serves requests until it is terminated. */
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readSync, rmSync } from 'node:fs';
 import { parentPort, workerData } from 'node:worker_threads';
@@ -62,7 +62,7 @@ function problemOf(error: unknown): Extract<SnapshotReply, { ok: false }>['probl
   return code === 'SQLITE_FULL' || code === 'ENOSPC' ? 'no-space' : 'other';
 }
 
-/** Serves orders one after the other. A state to be hashed is opened first. Its read transaction begins only when the owner orders it. */
+/** Serves requests in sequence. A state to be hashed is opened first. Its read transaction starts only with the `begin` request. */
 function serve(): void {
   const tell = (message: HashMessage | BackgroundCheckpointMessage): void => parentPort?.postMessage(message);
   let state: StateSnapshot | null = null;

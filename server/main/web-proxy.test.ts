@@ -70,8 +70,8 @@ function ask(path: string, headers: Readonly<Record<string, string>> = {}): Prom
   });
 }
 
-describe('the door to the pages', () => {
-  test('names the caller by its connection, whatever it says of itself', async () => {
+describe('the proxy to the web thread', () => {
+  test('identifies the caller by its connection, whatever its headers claim', async () => {
     const { status, seen } = await ask('/', {
       'x-confman-remote': '6.6.6.6',
       'x-forwarded-for': '6.6.6.6',
@@ -85,7 +85,7 @@ describe('the door to the pages', () => {
     expect([seen['x-forwarded-for'], seen['forwarded'], seen['x-middleware-subrequest']]).toEqual([undefined, undefined, undefined]);
   });
 
-  test('starts the thread anew when it has ended, and says meanwhile that the pages are not there', async () => {
+  test('restarts a thread that has exited, and reports the pages as unavailable meanwhile', async () => {
     expect((await ask('/')).status).toBe(200);
     expect((await ask('/die')).status).toBe(502);
     await vi.waitFor(() => expect(failures.join()).toContain('the web thread ended with 3; started again in'), { timeout: 15_000 });

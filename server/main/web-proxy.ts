@@ -1,4 +1,4 @@
-/** Passes requests for pages to the web thread, and its answers back, as streams. */
+/** Passes requests for pages to the web thread, and its responses back, as streams. */
 import { randomBytes } from 'node:crypto';
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { Agent, type IncomingMessage, request as httpRequest, type ServerResponse } from 'node:http';
@@ -113,7 +113,7 @@ export class WebProxy {
     this.#waiting.clear();
   }
 
-  /** Holds a request for a page until the web thread listens, shortly after the API does. */
+  /** Delays a request for a page until the web thread listens, shortly after the API does. */
   #hold(request: IncomingMessage, response: ServerResponse): void {
     const go = (): void => {
       clearTimeout(timer);
@@ -146,7 +146,7 @@ export class WebProxy {
         response.writeHead(answer.statusCode ?? 502, passed as string[]);
         response.flushHeaders();
         answer.pipe(response);
-        // An answer may be cut off in the middle, for example if the web thread ends. `pipe` alone would leave the client waiting for the
+        // A response may be cut off in the middle, for example if the web thread ends. `pipe` alone would leave the client waiting for the
         // rest.
         answer.on('close', () => {
           if (!answer.complete) response.destroy();

@@ -8,7 +8,7 @@ import type { Runtime } from './runtime.ts';
 
 export const METHOD_PROPOSE = 'propose';
 
-/** Answer of the leader's node: the outcome, or that it does not lead and has certainly not proposed. */
+/** Response of the leader's node: the outcome, or that it does not lead and has certainly not proposed. */
 export type ForwardAnswer = ProposeOutcome;
 
 interface ProposeHeader {

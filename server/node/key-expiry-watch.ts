@@ -1,4 +1,4 @@
-/** Warns of API keys that are in use and expire soon. It names none, because every reader sees the status. */
+/** Warns of API keys that are in use and expire soon. It names none, because everybody with read access sees the status. */
 import type { Reason } from '../../lib/contract/cluster.ts';
 import type { WallMs } from '../clock/clock.ts';
 import type { StateMachine } from '../state/types.ts';

@@ -52,12 +52,12 @@ describe('the level of a cluster', () => {
     expect(commonToMembers('n1', members.slice(0, 1), { state: () => null })).toBe(COMMAND_LEVEL_MAX);
   });
 
-  test('is the lowest that its members speak to others', () => {
+  test('is the lowest that its members advertise', () => {
     expect(spokenLevels(null)).toEqual({ levelMin: 1, levelMax: COMMAND_LEVEL_MAX });
     expect(spokenLevels(COMMAND_LEVEL_MAX)).toEqual({ levelMin: COMMAND_LEVEL_MAX, levelMax: COMMAND_LEVEL_MAX });
   });
 
-  test('ends a program that does not know it, by the word of a member of the same cluster alone', () => {
+  test('stops a program that does not know it, but only if a member of the same cluster reports it', () => {
     const own = { clusterId: 'c', lineageId: 'l' };
     const refused = (remote: Hello | null, reason: 'level' | 'removed' = 'level') => ({ reason, by: 'peer', hello: remote }) as const;
     expect(tooOld(own, refused(hello('n2', NEXT, NEXT)))).toContain(`risen to level ${NEXT}, as n2 says (version 9.9.9)`);

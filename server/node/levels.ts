@@ -34,8 +34,8 @@ export function commonToMembers(self: string, members: readonly MemberInfo[], tr
 }
 
 /**
- * Reason why this program is too old for its cluster, as told by a peer that has proved to belong to it; null if it is not. The level of a
- * cluster never falls, so one such peer is enough.
+ * Reason why this program is too old for its cluster, as reported by a peer that has proved to belong to it; null if it is not. The level
+ * of a cluster never falls, so one such peer is enough.
  */
 export function tooOld(own: Pick<Hello, 'clusterId' | 'lineageId'>, refused: PeerState['refused']): string | null {
   const { reason, hello = null } = refused ?? {};

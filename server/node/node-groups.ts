@@ -3,12 +3,12 @@ import type { StateMachine } from '../state/types.ts';
 import type { ReplicaView } from './node-services.ts';
 import type { Proposal } from './proposal-queue.ts';
 
-/** Reason why committed entries wait: a user of the laboratory wants it, or the rest of a checkpoint is being copied. */
+/** Reason why applying is paused: fault injection, the rest of a checkpoint is being copied, or disk space is short. */
 export type HoldReason = 'lab' | 'checkpoint' | 'disk';
 
 /** Control over applying the committed entries of one group. */
 export interface Applying {
-  /** Holds committed entries back while there is any reason to. */
+  /** Sets or clears one reason. Applying is paused while any reason is set. */
   hold(reason: HoldReason, held: boolean): void;
   /** Stops applying once, right after the next empty entry, and calls `reached` there. `goOn` continues. Null cancels the request. */
   atMarker(reached: (() => void) | null): void;

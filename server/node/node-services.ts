@@ -38,6 +38,6 @@ export interface NodeServices {
   changeMembers(change: MemberChange, by: ChangeAuthor, timeoutMs: number): Promise<MemberChangeOutcome>;
   labState(): LabState;
   labSet(change: Partial<LabState>): LabState;
-  /** Reports damage that a reader has found in a group's state. */
+  /** Reports damage that a read has found in a group's state. */
   damaged(group: string, detail: string): void;
 }

@@ -69,7 +69,7 @@ describe('pending proposals', () => {
     expect(queue.pending).toBe(1);
   });
 
-  test('have lost their place when another term is applied at their index', () => {
+  test('are superseded when another term is applied at their index', () => {
     const queue = new ProposalQueue(limits);
     const a = proposal();
     queue.accepted(3, 10, [a.proposal]);

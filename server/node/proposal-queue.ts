@@ -95,7 +95,7 @@ export class ProposalQueue {
 
   /**
    * The proposal whose entry was applied at `index`; null if it was not proposed here. A pending proposal of another term at this index has
-   * lost its place and ends.
+   * been superseded and ends.
    */
   applied(index: number, term: number): Proposal | null {
     const pending = this.#pending.take(index);

@@ -7,7 +7,7 @@ function question(deadlineMs = 1000): { readonly question: ReadQuestion; readonl
   return { outcomes, question: { deadlineMs, settle: (outcome) => outcomes.push(outcome) } };
 }
 
-test('shares one round among all questions of a turn', () => {
+test('shares one round among all requests of a turn', () => {
   const queue = new ReadIndexQueue();
   const [a, b] = [question(), question()];
   queue.push(a.question);
@@ -18,7 +18,7 @@ test('shares one round among all questions of a turn', () => {
   expect([a.outcomes, b.outcomes]).toEqual([[{ kind: 'ok', index: 42, term: 3 }], [{ kind: 'ok', index: 42, term: 3 }]]);
 });
 
-test('never lets a later question into a round that has begun', () => {
+test('never lets a later request into a round that has begun', () => {
   const queue = new ReadIndexQueue();
   const [a, late] = [question(), question()];
   queue.push(a.question);
@@ -29,7 +29,7 @@ test('never lets a later question into a round that has begun', () => {
   expect(queue.startRound(1)).not.toBe(first);
 });
 
-test('asks again under a new number when a round is lost', () => {
+test('retries under a new number when a round is lost', () => {
   const queue = new ReadIndexQueue();
   const a = question();
   queue.push(a.question);
@@ -43,7 +43,7 @@ test('asks again under a new number when a round is lost', () => {
   expect(a.outcomes).toEqual([{ kind: 'ok', index: 42, term: 3 }]);
 });
 
-test('takes a round for lost when no answer comes in the time a message may take', () => {
+test('treats a round as lost when no response arrives in time', () => {
   const queue = new ReadIndexQueue();
   const a = question();
   queue.push(a.question);
@@ -54,7 +54,7 @@ test('takes a round for lost when no answer comes in the time a message may take
   expect(queue.startRound(100)).not.toBeNull();
 });
 
-test('ends a question when its time is over, asked or not', () => {
+test('ends a request at its deadline, whether it was sent or not', () => {
   const queue = new ReadIndexQueue();
   const [asked, waiting, patient] = [question(10), question(10), question(1000)];
   queue.push(asked.question);

@@ -1,6 +1,6 @@
 /**
- * Questions for the leader's commit index (ReadIndex; Raft dissertation, 6.4). All questions of one turn share a round. If a round is lost,
- * its questions are asked again until their deadline, always under a new number (rule C2).
+ * Reads that need the leader's commit index (ReadIndex; Raft dissertation, 6.4). All reads of one turn share a round. If a round is lost,
+ * its reads are retried until their deadline, always under a new number (rule C2).
  */
 import type { MonotonicMs } from '../clock/clock.ts';
 import type { ReadIndexOutcome } from '../engine/types.ts';
@@ -18,7 +18,7 @@ interface Round {
 export const READ_QUESTIONS_MAX = 50_000;
 
 export class ReadIndexQueue {
-  /** Questions that wait for the next round. */
+  /** Reads that wait for the next round. */
   #waiting: ReadQuestion[] = [];
   /** Running rounds by their request number. */
   readonly #rounds = new Map<number, Round>();
@@ -30,7 +30,7 @@ export class ReadIndexQueue {
     return this.#waiting.length + asked;
   }
 
-  /** Number of questions that are in no round yet. */
+  /** Number of reads that are in no round yet. */
   get waiting(): number {
     return this.#waiting.length;
   }
@@ -46,9 +46,9 @@ export class ReadIndexQueue {
   }
 
   /**
-   * Starts a round for all waiting questions.
+   * Starts a round for all waiting reads.
    *
-   * @returns its request number; null if no question waits
+   * @returns its request number; null if no read waits
    */
   startRound(nowMs: MonotonicMs): number | null {
     if (this.#waiting.length === 0) return null;
@@ -64,7 +64,7 @@ export class ReadIndexQueue {
     for (const question of round?.questions ?? []) question.settle({ kind: 'ok', index, term });
   }
 
-  /** Moves the questions of a lost round to the next one. */
+  /** Moves the reads of a lost round to the next one. */
   lost(request: number): void {
     const round = this.#rounds.get(request);
     if (round === undefined) return;
@@ -73,8 +73,8 @@ export class ReadIndexQueue {
   }
 
   /**
-   * Ends questions whose deadline has passed; `leaderKnown` decides on their outcome. A round older than `patienceMs` counts as lost,
-   * because messages can be dropped.
+   * Ends reads whose deadline has passed; `leaderKnown` decides on their outcome. A round older than `patienceMs` counts as lost, because
+   * messages can be dropped.
    */
   expire(nowMs: MonotonicMs, patienceMs: number, leaderKnown: boolean): void {
     for (const [request, round] of this.#rounds) if (nowMs - round.askedMs >= patienceMs) this.lost(request);

@@ -31,7 +31,7 @@ export async function relayTo(context: RelayContext, node: string, request: Rela
       timeoutMs,
     });
     const { header: answer, tail } = unpackEnvelope(reply);
-    // The tail is a view of the frame, and the answer outlives that.
+    // The tail is a view of the frame, and the response outlives that.
     return { kind: 'answered', answer: { ...(answer as Omit<RelayAnswer, 'body'>), body: tail.slice() } };
   } catch (error) {
     // After `internal`, the other node may have served the request.

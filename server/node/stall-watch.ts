@@ -5,7 +5,7 @@ import type { MonotonicMs } from '../clock/clock.ts';
 import type { ReplicaReport } from './status.ts';
 
 /**
- * Consecutive samples without progress that make a stall: longer than a checkpoint or a comparison holds entries back. Samples are counted
+ * Consecutive samples without progress that make a stall: longer than a checkpoint or a comparison pauses applying. Samples are counted
  * instead of time, which also passes in a paused process.
  */
 const STALL_SAMPLES = 4;

@@ -41,7 +41,7 @@ export interface StatusCollectorOptions {
 const ASK_MS = 600;
 /** The same for a read replica, from which the leader is far away too. */
 const DISTANT_ASK_MS = 2_000;
-/** Time for which one status answers all questions. */
+/** Time for which one status is reused for all requests. */
 const SHARE_MS = 100;
 const STALL_SAMPLE_MS = 1_000;
 

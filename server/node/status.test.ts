@@ -119,11 +119,11 @@ describe('the status of a cluster', () => {
     expect(status.cluster.verdict).toBe('degraded');
     expect(status.cluster.reasons).toMatchObject([{ code, node: 'n3', help: expect.stringContaining(help) as unknown }]);
     expect(status.cluster.reasons[0]?.text).not.toContain('answer');
-    // Once it is let in, an older refusal says nothing.
+    // Once it is admitted, an older refusal is irrelevant.
     expect(assembleStatus(input({ n1: { leads: true }, n2: {}, n3: { refused } })).cluster.reasons).toEqual([]);
   });
 
-  test('does not believe a leader of an older term, nor one that was heard of long ago', () => {
+  test('does not believe a leader of an older term, nor one that was last seen long ago', () => {
     const deposed = assembleStatus(input({ n1: { leads: true, term: 3 }, n2: { term: 4 }, n3: { term: 4 } }));
     expect(deposed.groups[0]?.leader).toBeNull();
     const old = assembleStatus(input({ n1: {}, n2: { leads: true, ageMs: 5000 }, n3: {} }));

@@ -49,7 +49,7 @@ export interface KnownReport {
   readonly report: NodeReport | null;
   readonly ageMs: number;
   readonly lastContactMs: number | null;
-  /** Why the answering node did not let it in when it last came; null if it did, or if the node has not come. */
+  /** Why the reporting node refused its last connection; null if it was admitted, or has not connected. */
   readonly refused?: PeerRefusal | null | undefined;
 }
 
@@ -60,7 +60,7 @@ export interface StatusInput {
   readonly groups: readonly string[];
   readonly known: ReadonlyMap<string, KnownReport>;
   readonly electionTimeoutMs: number;
-  /** Warnings of this node about the whole cluster. They are in no report, because an earlier version would count them as faults. */
+  /** Warnings of this node about the whole cluster. They are in no report, because an earlier version would count them as failures. */
   readonly warnings?: readonly Reason[] | undefined;
   /** Store of a shared log, if the cluster has one. There are no votes then, and any node may write. */
   readonly store?: { readonly reachable: boolean; readonly facts: LogStore | null; readonly warnings?: readonly Reason[] } | undefined;
@@ -195,7 +195,7 @@ function nodeRow(input: StatusInput, member: MemberInfo): NodeRow {
 
 function stateOf(input: StatusInput, member: MemberInfo, answered: NodeReport | null, silentMs: number | null): NodeRow['state'] {
   if (answered !== null) return answered.joining ? 'joining' : 'live';
-  // The member was added, but its node has never come. That is no failure.
+  // The member was added, but its node has never connected. That is no failure.
   if (member.claim === null) return 'joining';
   return silentMs !== null && silentMs < 2 * input.electionTimeoutMs ? 'suspect' : 'unreachable';
 }
@@ -298,7 +298,7 @@ function changeReasons({ id, change }: GroupStatus): readonly Reason[] {
 }
 
 function nodeReasons(nodes: readonly NodeRow[], { known, electionTimeoutMs }: StatusInput): readonly Reason[] {
-  // One late response of a distant node is no news.
+  // One late response of a distant node is not worth reporting.
   const isLate = ({ readReplica, ageMs }: NodeRow): boolean =>
     readReplica === true && ageMs > 0 && ageMs <= READ_REPLICA_FRESH_TIMEOUTS * electionTimeoutMs;
   return nodes
@@ -314,7 +314,7 @@ function silentReason(id: string): Omit<Reason, 'code'> {
   };
 }
 
-/** The reason of a member that has come and was not let in; null if that does not explain its absence. */
+/** The reason of a member whose connection was refused; null if that does not explain its absence. */
 function refusalReason(id: string, refused: PeerRefusal | null): Reason | null {
   switch (refused) {
     case 'wiped-node':

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { runTicks } from './tick-loop.ts';
 
-test('ticks at even intervals, tells after a stall how many were due, and ends', () => {
+test('ticks at even intervals, reports after a stall how many were due, and ends', () => {
   let nowMs = 1000;
   const due: { readonly atMs: number; readonly run: () => void }[] = [];
   const after = (delayMs: number, run: () => void): (() => void) => {

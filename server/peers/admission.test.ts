@@ -9,8 +9,8 @@ afterEach(() => nodes.stop());
 
 const quick = { reconnectMsMin: 5, reconnectMsMax: 20 };
 
-describe('who is not let in', () => {
-  test('is a stranger, logged once however often he comes', async () => {
+describe('a refused peer', () => {
+  test('is one without the secret, logged once however often it connects', async () => {
     const a = await nodes.start('n1', { limits: quick });
     const b = await nodes.start('n2', { secret: 'another', limits: quick });
     a.transport.setPeers([{ name: 'n2', address: b.address }]);
@@ -35,7 +35,7 @@ describe('who is not let in', () => {
     },
   );
 
-  test('is whoever answers under another name than the dialled one', async () => {
+  test('is one that responds under another name than the dialled one', async () => {
     const a = await nodes.start('n1', { limits: quick });
     const c = await nodes.start('n3');
     a.transport.setPeers([{ name: 'n2', address: c.address }]);
@@ -58,7 +58,7 @@ describe('who is not let in', () => {
     return Object.assign(socket, { isClosed: () => closed });
   };
 
-  test('is whoever speaks another protocol', async () => {
+  test('is one that speaks another protocol', async () => {
     const a = await nodes.start('n1');
     const socket = await raw(a);
     socket.write('GET / HTTP/1.1\r\nHost: x\r\n\r\n');
@@ -67,7 +67,7 @@ describe('who is not let in', () => {
     expect(eventsOf(a, 'peer-handshake-invalid')).toHaveLength(1);
   });
 
-  test('is whoever sends his handshake too slowly', async () => {
+  test('is one that sends its handshake too slowly', async () => {
     const timers = new ManualTimers();
     const a = await nodes.start('n1', { timers });
     const socket = await raw(a);
@@ -82,7 +82,7 @@ describe('who is not let in', () => {
     expect(eventsOf(a, 'peer-handshake-failed')[0]).toMatchObject({ reason: 'no handshake in time' });
   });
 
-  test('is the oldest of too many who have not shown who they are', async () => {
+  test('is the oldest of too many unauthenticated ones', async () => {
     const a = await nodes.start('n1', { limits: { unauthenticatedMax: 3 } });
     const sockets = [await raw(a), await raw(a), await raw(a), await raw(a)];
     await until('the first gave way', () => sockets[0]?.isClosed() === true, IN_PROCESS);

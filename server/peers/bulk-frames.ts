@@ -1,11 +1,11 @@
-/** Encodes and decodes the bodies of bulk frames. Their layout is in README.md, and `bulk-frames.test.ts` holds it. */
+/** Encodes and decodes the bodies of bulk frames. Their layout is in README.md, and `bulk-frames.test.ts` pins it. */
 import { ByteReader, ByteWriter, decodeUtf8, str8Bytes, WireError } from './bytes.ts';
 import { encodeFrame, FLAG_FIRST, FLAG_LAST, type Frame } from './frame.ts';
 import type { ClockValue } from './types.ts';
 
 /**
  * Outcome of a request at the other side. `error`: the handler's own error. `not-taken`: no handler saw the request. `answer-lost`: the
- * handler ran, but its answer cannot be sent. The positions in this list are part of the format.
+ * handler ran, but its response cannot be sent. The positions in this list are part of the format.
  */
 export const STATUSES = ['ok', 'error', 'not-taken', 'answer-lost'] as const;
 export type Status = (typeof STATUSES)[number];
@@ -69,7 +69,7 @@ export function decodeTransferPart(kind: 'request' | 'response', frame: Frame): 
   return { id, head: { totalBytes, fields: { kind, method, timeoutMs } }, last, part: reader.rest() };
 }
 
-/** Encodes the body of an `error` answer. */
+/** Encodes the body of an `error` response. */
 export function encodeErrorBody(code: string, text: string): Buffer {
   return Buffer.from(JSON.stringify([code.slice(0, ERROR_TEXT_CHARS_MAX), text.slice(0, ERROR_TEXT_CHARS_MAX)]));
 }

@@ -230,7 +230,7 @@ describe('bytes that are no message', () => {
   });
 });
 
-describe('cutting into frames', () => {
+describe('splitting into frames', () => {
   test('keeps order and bound when messages exceed one frame', () => {
     fc.assert(
       fc.property(fc.array(message, { maxLength: 30 }), fc.integer({ min: 100, max: 600 }), (messages, bytesMax) => {

@@ -1,5 +1,5 @@
 /**
- * Encodes Raft messages as the body of a `raft` frame. The layout is in README.md, and `codec.test.ts` holds it.
+ * Encodes Raft messages as the body of a `raft` frame. The layout is in README.md, and `codec.test.ts` pins it.
  *
  * The data of entries is opaque and encoded already, so an entry costs a head of 13 bytes and one copy into the frame. Its index is not
  * sent, because entries follow directly after `prevIndex`. Decoded messages own their memory.

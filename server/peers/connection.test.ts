@@ -48,7 +48,7 @@ function open() {
 }
 
 describe('a connection', () => {
-  test('is pinged when it opens, and for as long as nothing is heard, until it counts as silent', async () => {
+  test('is pinged when it opens, and for as long as nothing is received, until it counts as silent', async () => {
     const { connection, during } = open();
     expect(await during(0)).toEqual(['ping']);
     for (let at = pingMs; at < silenceMsMax; at += pingMs) expect(await during(pingMs)).toEqual(['ping']);
@@ -57,7 +57,7 @@ describe('a connection', () => {
     expect(connection.closed).toBe(true);
   });
 
-  test('on which the peer is heard all the time is pinged for the round trip alone', async () => {
+  test('that receives data all the time is pinged only to measure the round trip', async () => {
     const { connection, during, hear } = open();
     await during(0);
     let pings = 0;

@@ -167,11 +167,11 @@ export class Connection {
     }
   }
 
-  /** Looks whether the peer has fallen silent, pings it if it has said nothing lately, and schedules the next look. */
+  /** Closes the connection if the peer has been silent too long, pings it if it has sent nothing lately, and schedules the next check. */
   #look(): void {
     const { timers, limits } = this.#context;
     const now = timers.now();
-    // After a stop of this process, timers are due before the sockets are read. The peer gets the time to be heard first.
+    // After a stop of this process, timers are due before the sockets are read. So silence counts only from now.
     if (now - this.#lookedMs > 2 * limits.pingMs) this.#wokeMs = now;
     this.#lookedMs = now;
     if (now - Math.max(this.#lastHeardMs, this.#wokeMs) >= limits.silenceMsMax) {

@@ -25,7 +25,7 @@ function rig(
   return all;
 }
 
-/** Fails the attempt under way and says how long the pause before the next one is. */
+/** Fails the attempt under way and returns how long the pause before the next one is. */
 function pause({ timers, attempts }: ReturnType<typeof rig>, outcome: DialOutcome = 'failed'): number {
   const before = attempts.length;
   attempts.at(-1)?.(outcome);
@@ -43,14 +43,14 @@ describe('dialling', () => {
     expect(Array.from({ length: 8 }, () => pause(all))).toEqual([50, 100, 200, 400, 800, 1_000, 1_000, 1_000]);
   });
 
-  test('spreads pauses by half when chance says so', () => {
+  test('jitters pauses by up to half', () => {
     const all = rig(0);
     all.dialler.want();
     all.timers.advance(0);
     expect([pause(all), pause(all)]).toEqual([25, 50]);
   });
 
-  test('is in no hurry when it was refused', () => {
+  test('uses the longest pause after a refusal', () => {
     const all = rig();
     all.dialler.want();
     all.timers.advance(0);
@@ -63,7 +63,7 @@ describe('dialling', () => {
     expect(all.timers.delays).toEqual([200]);
   });
 
-  test('dials once at a time however often it is wanted', () => {
+  test('dials once at a time however often it is requested', () => {
     const all = rig();
     all.dialler.want();
     all.dialler.want();

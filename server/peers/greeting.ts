@@ -45,7 +45,7 @@ export function greet(socket: Socket, options: GreetingOptions, done: (outcome: 
   };
   const finish = (outcome: GreetingOutcome): void => {
     if (!stop()) return;
-    // A refusal still has to be sent. After any other failure the peer gets no answer.
+    // A refusal still has to be sent. After any other failure the peer gets no response.
     if (outcome.kind === 'refused') socket.destroySoon();
     else if (outcome.kind !== 'established') socket.destroy();
     done(outcome);

@@ -103,14 +103,14 @@ describe('a handshake', () => {
     });
   });
 
-  test('tells neither secret nor identity when the other side is not proven', () => {
+  test('reveals neither secret nor identity to an unauthenticated peer', () => {
     const { sent } = new Meeting({}, { key: handshakeKey('other') }).run();
     const fromAcceptor = Buffer.concat(sent.filter(({ by }) => by === 'acceptor').map(({ bytes }) => bytes)).toString('latin1');
     expect(fromAcceptor).not.toContain('n2');
     expect(Buffer.concat(sent.map(({ bytes }) => bytes)).toString('latin1')).not.toContain(SECRET);
   });
 
-  test('refuses a stranger when the secrets differ, whoever is asked', () => {
+  test('refuses a stranger when the secrets differ, on either side', () => {
     const { results } = new Meeting({ key: handshakeKey('other') }).run();
     expect(results.acceptor).toEqual(refusedAs('stranger', 'us'));
     expect(results.dialler).toEqual(refusedAs('stranger', 'peer'));
@@ -193,14 +193,14 @@ describe('a handshake', () => {
     expect(results[judge === 'dialler' ? 'acceptor' : 'dialler']).toEqual(refusedAs(reason, 'peer'));
   });
 
-  test('believes an unproven refusal no more than that it is a stranger there', () => {
+  test('treats a refusal without proof as `stranger`, whatever reason it claims', () => {
     const dialler = diallerOf();
     dialler.start();
     // Verdict 10 is `removed`. A forged one must not make a node stop itself.
     expect(dialler.push(Buffer.of(0, 2, 6, 10))).toEqual(refusedAs('stranger', 'peer'));
   });
 
-  test('ends without a word when the acceptor has cut this peer off', () => {
+  test('ends silently when the acceptor has cut this peer off', () => {
     const meeting = new Meeting({}, { judge: () => 'cut' }).run();
     expect(meeting.results).toEqual({ acceptor: { kind: 'cut', name: 'n1' }, dialler: null });
     expect(meeting.sent.filter(({ by }) => by === 'acceptor')).toHaveLength(1);

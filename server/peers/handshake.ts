@@ -69,7 +69,7 @@ export type HandshakeResult =
       /** Hello of the peer; null if it has not proved that it knows the secret. */ readonly hello: Hello | null;
       readonly detail: string;
     }
-  /** The connection has to be closed without an answer, because the peer is cut off on purpose. */
+  /** The connection has to be closed without a response, because the peer is cut off on purpose. */
   | { readonly kind: 'cut'; readonly name: string };
 
 export interface HandshakeOptions {

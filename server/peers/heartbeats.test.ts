@@ -70,7 +70,7 @@ describe('heartbeats of many groups', () => {
     ]);
   });
 
-  test('stand for nobody who did not send one: a few of many go by themselves, and the rest are not vouched for', () => {
+  test('are not implied for groups that sent none: a few of many go as ordinary messages', () => {
     const [out, into] = [new HeartbeatsOut(), new HeartbeatsIn()];
     const all = new Map(Array.from({ length: 8 }, (_, place) => [`g${place}`, [beat(1, 1)]]));
     through(out, into, all);
@@ -79,7 +79,7 @@ describe('heartbeats of many groups', () => {
     expect(through(out, into, all).bytes).toBe(7);
   });
 
-  test('are refused when they say what cannot be', () => {
+  test('are refused when they are invalid', () => {
     for (const body of [
       [9, 0, 0, 0, 0, 0, 0],
       [7, 0, 1, 0, 0, 0, 0, 0, 0],

@@ -3,8 +3,8 @@
  * the next frame contains only what has changed in it. A connection delivers everything in order or breaks, so both sets are always equal.
  * They begin empty on a new connection.
  *
- * The cores send and receive ordinary messages and know nothing of this. A group whose heartbeat is missing from the set gets none. Answers
- * to heartbeats form a set of their own.
+ * The cores send and receive ordinary messages and know nothing of this. A group whose heartbeat is missing from the set gets none.
+ * Responses to heartbeats form a set of their own.
  */
 import { assert } from '../../lib/kernel/assert.ts';
 import type { Message, PeerId } from '../raft/types.ts';
@@ -13,7 +13,7 @@ import { ByteReader, ByteWriter, str8Bytes, WireError } from './bytes.ts';
 /** Most heartbeats in one set. If there are more, all are sent as ordinary messages. */
 const SET_MAX = 4096;
 
-/** A heartbeat without a read confirmation, or its answer. */
+/** A heartbeat without a read confirmation, or its response. */
 type Beat = Extract<Message, { type: 'heartbeat' | 'heartbeat-resp' }>;
 type BeatType = Beat['type'];
 const TYPES: readonly BeatType[] = ['heartbeat', 'heartbeat-resp'];

@@ -7,7 +7,7 @@ export interface WireHello {
   readonly hello: Hello;
   /** Random text drawn at every start of a transport. It tells a restarted peer from a second connection of the same one. */
   readonly session: string;
-  /** Name of the node that was dialled; null in the answer. It keeps a handshake from being passed on to another node. */
+  /** Name of the node that was dialled; null in the response. It keeps a handshake from being passed on to another node. */
   readonly to: string | null;
 }
 

@@ -168,7 +168,7 @@ describe('an authenticated connection is closed, counted and logged', () => {
         }),
       ],
     ],
-  ])('when an answer %s; the request fails as outcome-unknown', async (_when, framesFor) => {
+  ])('when a response %s; the request fails as outcome-unknown', async (_when, framesFor) => {
     const node = await nodes.start('n1');
     const hostile = await authenticate(node, 'bulk');
     const asked = node.transport.request('n9', 'm', new Uint8Array(), { timeoutMs: 10_000 }).catch((error: unknown) => error);
@@ -178,7 +178,7 @@ describe('an authenticated connection is closed, counted and logged', () => {
     expect(node.transport.stats().framesInvalid).toBe(1);
   });
 
-  test('not at all when a request is cancelled; its answer is then not sent', async () => {
+  test('not at all when a request is cancelled; its response is then not sent', async () => {
     const answers: ((body: Uint8Array) => void)[] = [];
     const node = await nodes.start('n1', {
       handlers: { onRequest: () => new Promise((resolve) => void answers.push(resolve)) },
@@ -274,7 +274,7 @@ describe('an authenticated connection is closed, counted and logged', () => {
     expect(node.transport.stats().connectionsAccepted).toBe(61);
   });
 
-  test('or never heard, when it does not know the secret, whatever it says', async () => {
+  test('or never admitted, when it does not know the secret, whatever it sends', async () => {
     const node = await nodes.start('n1');
     const [host = '', port = ''] = node.address.split(':');
     const shouts = fc.sample(

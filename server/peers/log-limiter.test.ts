@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { LogLimiter } from './log-limiter.ts';
 import { ManualTimers } from './testing/fixtures.ts';
 
-test('logs each key once per interval and says how often it was silent', () => {
+test('logs each key once per interval and reports how many were omitted', () => {
   const timers = new ManualTimers();
   const lines: unknown[] = [];
   const limiter = new LogLimiter((_level, event, fields) => void lines.push([event, fields]), timers, 1_000);

@@ -102,7 +102,7 @@ describe('of two connections of a kind', () => {
   });
 });
 
-test('a restarted peer costs the other kind of connection of its former life, and only that', () => {
+test("a peer's restart closes the other connection of its old session, and only that", () => {
   const side = new Side('n1', 'n2').offer('raft', 'n1', 's').offer('bulk', 'n1', 's', 'bulk');
   expect(side.open).toEqual(['raft', 'bulk']);
   expect(side.offer('raft again', 'n2', 't').open).toEqual(['raft again']);

@@ -44,7 +44,7 @@ export class Peer {
   #refused: PeerState['refused'] = null;
   #hello: Hello | null = null;
   #lastHeardMs: number | null = null;
-  /** Bytes received on connections that are gone. */
+  /** Bytes received on closed connections. */
   #bytesIn = 0;
   #bytesOut = 0;
 

@@ -7,7 +7,7 @@ import { LazyContext } from './incoming-context.ts';
 import { IncomingTransfer, OutgoingTransfer } from './transfer.ts';
 import { type PeerHandlers, PeerReplyError } from './types.ts';
 
-/** Requests that arrive over one connection: collects their frames, calls the owner's handler and sends the answer. */
+/** Requests that arrive over one connection: collects their frames, calls the owner's handler and sends the response. */
 export class IncomingRequests {
   readonly #context: ConnectionContext;
   readonly #connection: Connection;
@@ -89,7 +89,7 @@ export class IncomingRequests {
       answer = await this.#onRequest(this.#connection.remote, method, body, context);
     } catch (error) {
       status = 'error';
-      // The caller is gone, which is most likely why the handler failed. Nobody needs to know.
+      // The caller has cancelled or disconnected, which is most likely why the handler failed. Nobody needs to know.
       if (this.#running.get(id) !== context) answer = Buffer.alloc(0);
       else
         answer = errorAnswer(error, (text) =>
@@ -132,7 +132,7 @@ export class IncomingRequests {
   }
 }
 
-/** The answer for a handler's error. Only a `PeerReplyError` is meant for the other side. */
+/** The response for a handler's error. Only a `PeerReplyError` is meant for the other side. */
 export function errorAnswer(error: unknown, log: (text: string) => void): Buffer {
   if (error instanceof PeerReplyError) return encodeErrorBody(error.code, error.message);
   log(error instanceof Error ? (error.stack ?? error.message) : String(error));

@@ -71,7 +71,7 @@ export class OutgoingRequests {
   onResponse(frame: Frame): void {
     const part = decodeTransferPart('response', frame);
     const pending = this.#pending.get(part.id);
-    // This is the rest of an answer that nobody waits for any more.
+    // This is the rest of a response that nobody waits for any more.
     if (pending === undefined) return;
     if (part.head !== null) {
       if (pending.response !== null) throw new WireError('an answer begins twice');

@@ -7,7 +7,7 @@ import { type IncomingContext, type PeerHandlers, type PeerLimits, PeerReplyErro
 const nodes = new TestNodes();
 afterEach(() => nodes.stop());
 
-/** A handler that answers when it is told to. */
+/** A handler that responds only on the test's command. */
 class Held {
   readonly calls: {
     readonly method: string;
@@ -41,7 +41,7 @@ describe('a request', () => {
     expect(b.transport.stats().requestsIn).toBe(1);
   });
 
-  test('and its answer come whole when both are many frames long', async () => {
+  test('and its response come whole when both are many frames long', async () => {
     const [a] = await pair((_from, _method, bytes) => Promise.resolve(Buffer.concat([bytes, bytes])));
     const large = randomBytes(5_000_000);
     const answer = Buffer.from(await a.transport.request('n2', 'm', large, inTime));
@@ -195,7 +195,7 @@ describe('a request fails as unreachable', () => {
 });
 
 describe('a request fails as outcome-unknown', () => {
-  test('when the connection is cut while the handler works, and tells the handler', async () => {
+  test('when the connection is cut while the handler works, and notifies the handler', async () => {
     const held = new Held();
     const a = await nodes.start('n1');
     const b = await nodes.start('n2', { handlers: { onRequest: held.onRequest } });
@@ -210,7 +210,7 @@ describe('a request fails as outcome-unknown', () => {
     expect(await asked).toMatchObject({ kind: 'outcome-unknown', code: 'cut' });
     await until('the handler knows', () => signal?.aborted === true, IN_PROCESS);
     await connected(a, b);
-    // The answer to the old connection's request must not reach anybody on the new one.
+    // The response to the old connection's request must not reach anybody on the new one.
     held.calls[0]?.answer(Buffer.from('too late'));
     const again = a.transport.request('n2', 'm', body, inTime);
     await until('the next is at work', () => held.calls.length === 2, IN_PROCESS);
@@ -218,7 +218,7 @@ describe('a request fails as outcome-unknown', () => {
     expect(Buffer.from(await again).toString()).toBe('right');
   });
 
-  test('when the time is over, and tells the handler', async () => {
+  test('when the time is over, and notifies the handler', async () => {
     const held = new Held();
     const timers = new ManualTimers();
     const a = await nodes.start('n1', { timers });
@@ -243,14 +243,14 @@ describe('a request fails as outcome-unknown', () => {
     expect(await asked).toMatchObject({ kind: 'outcome-unknown', code: 'cut' });
   });
 
-  test('when the answer is larger than any may be', async () => {
+  test('when the response is larger than any may be', async () => {
     const [a, b] = await pair(() => Promise.resolve(Buffer.alloc(1_001)), { requestBytesMax: 1_000 });
     await expect(a.transport.request('n2', 'm', body, inTime)).rejects.toMatchObject({ kind: 'outcome-unknown', code: 'answer-lost' });
     expect(b.logs.some(({ event }) => event === 'peer-answer-too-large')).toBe(true);
   });
 });
 
-test('a signal that is asked for late is aborted when the caller has given up already', async () => {
+test('a signal that is first read late is aborted when the caller has given up already', async () => {
   const held = new Held();
   const [a] = await pair(held.onRequest);
   const giveUp = new AbortController();

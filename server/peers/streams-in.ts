@@ -59,7 +59,7 @@ class ChunkQueue implements AsyncIterableIterator<Uint8Array> {
     }
   }
 
-  /** Called when the consumer wants no more chunks. Its answer then ends the stream. */
+  /** Called when the consumer wants no more chunks. Its response then ends the stream. */
   return(): Promise<IteratorResult<Uint8Array>> {
     this.#chunks.length = 0;
     this.end();
@@ -86,7 +86,7 @@ interface Incoming {
   ended: boolean;
 }
 
-/** Streams that arrive over one connection: checks them, hands them to the owner as fast as it takes them, and sends the answer. */
+/** Streams that arrive over one connection: checks them, hands them to the owner as fast as it takes them, and sends the response. */
 export class IncomingStreams {
   readonly #context: ConnectionContext;
   readonly #connection: Connection;
@@ -131,7 +131,7 @@ export class IncomingStreams {
   onChunk(frame: Frame): void {
     const { id, number, part } = decodeStreamChunk(frame);
     const incoming = this.#streams.get(id);
-    // The chunk was on its way when the answer was sent.
+    // The chunk was on its way when the response was sent.
     if (incoming === undefined) return;
     if (incoming.ended || number !== incoming.sum.chunks || part.length === 0)
       throw new WireError(`chunk ${number} of a stream where ${incoming.sum.chunks} belongs`);

@@ -87,7 +87,7 @@ export class OutgoingStreams {
   }
 
   /**
-   * Sends a stream and returns the receiver's answer.
+   * Sends a stream and returns the receiver's response.
    *
    * @throws PeerError, or whatever `chunks` throws
    */

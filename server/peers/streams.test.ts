@@ -111,7 +111,7 @@ describe('a stream', () => {
     expect(await sent).toMatchObject({ kind: 'remote', code: 'enough' });
   });
 
-  test('ends early with the answer when the receiver has seen enough', async () => {
+  test('ends early with the response when the receiver has seen enough', async () => {
     const [a] = await pair(async (_from, stream) => {
       for await (const chunk of stream.chunks) return chunk.subarray(0, 1);
       return new Uint8Array();

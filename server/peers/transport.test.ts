@@ -8,7 +8,7 @@ afterEach(() => nodes.stop());
 
 const quick = { reconnectMsMin: 5, reconnectMsMax: 20 };
 
-/** Sends messages and a request each way, to show that both connections work in both directions. @returns the answers */
+/** Sends messages and a request each way, to show that both connections work in both directions. @returns the responses */
 async function talk(a: TestNode, b: TestNode): Promise<string> {
   const before = [a.raft.length, b.raft.length] as const;
   await until(
@@ -267,7 +267,7 @@ describe('lost connections', () => {
     expect(await talk(a, b)).toBe('there and back');
   });
 
-  test('show the new hello when hands were shaken anew', async () => {
+  test('show the new hello after a new handshake', async () => {
     let formed = false;
     const a = await nodes.start('n1', { limits: quick, handlers: { hello: () => hello('n1', { formed }) } });
     const b = await nodes.start('n2', { limits: quick });

@@ -73,7 +73,7 @@ class TcpPeerTransport implements PeerTransport {
     };
   }
 
-  // ---------------------------------------------------------------- life
+  // ---------------------------------------------------------------- lifecycle
 
   async start(): Promise<{ readonly host: string; readonly port: number }> {
     assert(this.#listener === null, 'a transport starts once');
@@ -209,7 +209,7 @@ class TcpPeerTransport implements PeerTransport {
     return new PeerError('unreachable', 'not-connected', `${to} is not connected`);
   }
 
-  // ---------------------------------------------------------------- what is known
+  // ---------------------------------------------------------------- state
 
   state(name: string): PeerState | null {
     return this.#peers.get(name)?.state() ?? null;

@@ -25,7 +25,7 @@ export interface ClockValue {
   readonly counter: number;
 }
 
-/** Facts that a node tells about itself in the handshake, with a proof that it knows the cluster secret. */
+/** Facts that a node sends about itself in the handshake, with a proof that it knows the cluster secret. */
 export interface Hello {
   readonly name: string;
   /** Whether this node belongs to a formed cluster. */
@@ -139,7 +139,7 @@ export class PeerReplyError extends Error {
 }
 
 export interface RequestOptions {
-  /** Time within which the answer has to arrive. */
+  /** Time within which the response has to arrive. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
 }
@@ -148,7 +148,7 @@ export interface RequestOptions {
 export interface IncomingContext {
   /** Time that the caller had left when the last byte arrived; null for streams. */
   readonly timeoutMs: number | null;
-  /** Aborts when nobody will read the answer any more: the caller gave up, its time is over or the connection is gone. */
+  /** Aborts when nobody will read the response any more: the caller gave up, its time is over or the connection is gone. */
   readonly signal: AbortSignal;
 }
 
@@ -205,7 +205,7 @@ export interface PeerHandlers {
    */
   onRaftDropped(to: string, group: string, messages: readonly Message[], reason: RaftDropReason): void;
   onRequest(from: RemotePeer, method: string, body: Uint8Array, context: IncomingContext): Promise<Uint8Array>;
-  /** Consumes a stream. The result is the answer to its sender. */
+  /** Consumes a stream. The result is the response to its sender. */
   onStream(from: RemotePeer, stream: IncomingStream, context: IncomingContext): Promise<Uint8Array>;
   /** Called when a connection was made, lost or refused. */
   onPeerChange(name: string, state: PeerState): void;
@@ -263,7 +263,7 @@ export interface PeerTransport {
    * Sends a stream, never faster than the receiver consumes it: the next chunk is taken only when there is room. There is no time limit. A
    * stream ends by `signal`, by the peer, or with its connection.
    *
-   * @returns the receiver's answer, once it has consumed everything
+   * @returns the receiver's response, once it has consumed everything
    * @throws PeerError; an error that `chunks` throws aborts the stream and is thrown on
    */
   sendStream(
@@ -319,9 +319,9 @@ export interface PeerLimits {
   readonly unauthenticatedMax: number;
   /** Interval in which a refusal is logged once per source and reason. */
   readonly refusalLogMs: number;
-  /** Interval at which each connection is looked at, and silence after which its peer is pinged. */
+  /** Interval at which each connection is checked, and silence after which its peer is pinged. */
   readonly pingMs: number;
-  /** Interval at which the round trip is measured, also where the peer is heard all the time. */
+  /** Interval at which the round trip is measured, even if the peer sends all the time. */
   readonly roundTripMs: number;
   /** Time without any byte after which a connection is closed. */
   readonly silenceMsMax: number;

@@ -14,7 +14,7 @@ function beforeAndAfterDisk(lone: SingleNode): { before: readonly Message[]; aft
 const app = { type: 'app', from: '2', to: '1', term: 1, prevIndex: 0, prevTerm: 0, commit: 0, entries: [] } as const;
 const vote = { type: 'vote', from: '2', to: '1', term: 1, lastIndex: 0, lastTerm: 0, transfer: false } as const;
 
-describe('what must be on disk before what leaves (3.6)', () => {
+describe('what must be durable before each message is sent (3.6)', () => {
   test('a granted vote waits for term and vote (E2)', () => {
     const lone = new SingleNode();
     lone.node.step(vote);
@@ -24,7 +24,7 @@ describe('what must be on disk before what leaves (3.6)', () => {
     expect(lone.node.storage.hardState).toMatchObject({ term: 1, vote: '2' });
   });
 
-  test('a candidate asks nobody, and does not count its own vote, before its own disk has answered (E2)', () => {
+  test('a candidate requests no votes, and does not count its own, before its vote is durable (E2)', () => {
     const lone = new SingleNode({ conf: confOf(['1', '2']) });
     lone.raw.campaign();
     lone.sent();
@@ -36,7 +36,7 @@ describe('what must be on disk before what leaves (3.6)', () => {
     expect(lone.raw.status().role).toBe('leader');
   });
 
-  test('pre-votes and their answers wait for nothing (E4)', () => {
+  test('pre-votes and their responses wait for nothing (E4)', () => {
     const lone = new SingleNode();
     lone.node.step(vote);
     lone.node.step({ type: 'pre-vote', from: '3', to: '1', term: 2, lastIndex: 0, lastTerm: 0 });
@@ -96,7 +96,7 @@ describe('what must be on disk before what leaves (3.6)', () => {
     expect([lone.node.storage.firstIndex(), lone.node.state.index]).toEqual([10, 9]);
   });
 
-  test('the answer to a heartbeat waits for the term, and for nothing once that is durable', () => {
+  test('the response to a heartbeat waits for the term, and for nothing once that is durable', () => {
     const lone = new SingleNode();
     const heartbeat = { type: 'heartbeat', from: '2', to: '1', term: 1, commit: 0, read: 3 } as const;
     lone.node.step(heartbeat);

@@ -72,7 +72,7 @@ describe('pre-vote (E4, E5)', () => {
     expect(lone.raw.status()).toMatchObject({ role: 'pre-candidate', term: 4, vote: '3' });
   });
 
-  test('granting one changes nothing, and the answer carries the term of the request', () => {
+  test('granting one changes nothing, and the response carries the term of the request', () => {
     const lone = new SingleNode({ terms: [1], hardState: { term: 4, vote: '3' } });
     const before = lone.raw.status();
     expect(lone.tell({ type: 'pre-vote', from: '2', to: '1', term: 9, lastIndex: 1, lastTerm: 1 })).toMatchObject([
@@ -81,7 +81,7 @@ describe('pre-vote (E4, E5)', () => {
     expect(lone.raw.status()).toEqual(before);
   });
 
-  test('the answer to one that is rejected carries our own term', () => {
+  test('the response to one that is rejected carries our own term', () => {
     const lone = new SingleNode({ terms: [1, 1], hardState: { term: 4 } });
     expect(lone.tell({ type: 'pre-vote', from: '2', to: '1', term: 9, lastIndex: 1, lastTerm: 1 })).toMatchObject([
       { type: 'pre-vote-resp', term: 4, granted: false },
@@ -170,7 +170,7 @@ describe('timeouts (E8)', () => {
     [0, 10],
     [0.5, 15],
     [0.999, 19],
-  ])('with chance %s an election starts after %i ticks', (random, ticks) => {
+  ])('with the random value %s an election starts after %i ticks', (random, ticks) => {
     const lone = new SingleNode({ settings: { random: () => random } });
     lone.tick(ticks - 1);
     expect(lone.raw.status().role).toBe('follower');
@@ -298,7 +298,7 @@ describe('who may not stand for election', () => {
   });
 });
 
-describe('what votes tell of the commit index', () => {
+describe('the commit index in vote messages', () => {
   test('a voter with that entry takes it over, whatever it thinks of the vote', () => {
     const lone = new SingleNode({ terms: [1, 1, 2], hardState: { term: 5 } });
     lone.tell({ type: 'pre-vote', from: '2', to: '1', term: 2, lastIndex: 2, lastTerm: 1, commit: { index: 2, term: 1 } });

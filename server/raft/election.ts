@@ -68,7 +68,7 @@ export function handleVoteResp(raft: Raft, message: VoteRespMessage): void {
 }
 
 export function handlePreVoteResp(raft: Raft, message: PreVoteRespMessage): void {
-  // An answer to an earlier attempt says nothing about this one.
+  // A response to an earlier attempt says nothing about this one.
   if (message.granted && message.term !== raft.term + 1) return;
   raft.tracker.recordVote(message.from, message.granted);
   const result = raft.tracker.electionResult();

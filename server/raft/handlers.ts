@@ -7,7 +7,7 @@ import type { Message, MessageType, Role } from './types.ts';
 
 type Handler<T extends MessageType> = (raft: Raft, message: Extract<Message, { type: T }>) => void;
 
-/** Handles a message that is late: for a role that this node has left, or an answer that it no longer needs. */
+/** Handles a message that is late: for a role that this node has left, or a response that it no longer needs. */
 function ignore(): void {
   // There is nothing to do.
 }

@@ -7,7 +7,7 @@ describe('a snapshot whose leader has lost its term meanwhile', () => {
   const late: Message = { type: 'snap', from: '2', to: '1', term: 3, snapshot: { index: 5, term: 2, confState: confOf(['1', '2', '3']) } };
   const heartbeat: Message = { type: 'heartbeat', from: '3', to: '1', term: 4, commit: 0, read: 0 };
 
-  test('is taken in all the same, its sender told to step down, and the leader of now told how far the log goes (R12)', () => {
+  test('is still installed, its sender is made to step down, and the current leader learns how far the log goes (R12)', () => {
     const lone = new SingleNode({ terms: [1, 1], hardState: { term: 3 } });
     lone.tell(heartbeat);
     const sent = lone.tell(late);
@@ -26,7 +26,7 @@ describe('a snapshot whose leader has lost its term meanwhile', () => {
     });
   });
 
-  test('drops no entry that the leader of now was told of: the log has the position', () => {
+  test('drops no entry that was acknowledged to the current leader: the log has the position', () => {
     const lone = new SingleNode({ terms: [1, 1, 1, 1, 2, 2], hardState: { term: 4 } });
     lone.tell(heartbeat);
     lone.node.step(late);
@@ -45,7 +45,7 @@ describe('a snapshot whose leader has lost its term meanwhile', () => {
     expect(lone.node.storage.hardState).toMatchObject({ term: 4, vote: '1' });
   });
 
-  test('tells a leader nothing, and one that has committed as much nothing either', () => {
+  test('is ignored by a leader, and by a node that has committed as much', () => {
     const leader = new SingleNode({ terms: [1, 1], hardState: { term: 3 } });
     leader.lead();
     expect(ofType(leader.tell(late), 'app-resp')).toMatchObject([{ to: '2', index: 0 }]);

@@ -41,8 +41,8 @@ export function handleAppResp(raft: Raft, message: AppRespMessage): void {
   }
   assert(message.index <= raft.log.lastIndex(), () => `leader: ${message.from} acknowledges ${message.index}, beyond the log`);
   const news = progress.maybeUpdate(message.index);
-  // The answer to a probe shows that replication can continue, even if it contains nothing new. Index 0 is no such answer: it may belong to
-  // an earlier term of this leader, and would make replication start from the first entry.
+  // The response to a probe shows that replication can continue, even if it contains nothing new. Index 0 is no such response: it may
+  // belong to an earlier term of this leader, and would make replication start from the first entry.
   const probeAnswered = progress.state === 'probe' && message.index > 0 && progress.match === message.index;
   if (!news && !probeAnswered) return;
   switch (progress.state) {
@@ -52,7 +52,7 @@ export function handleAppResp(raft: Raft, message: AppRespMessage): void {
     case 'snapshot':
       // Any acknowledgement from which the log can continue ends the wait for a snapshot, whichever one it came from (R12).
       if (progress.match + 1 >= raft.log.firstIndex()) progress.becomeReplicate();
-      // The snapshot has arrived, but the log has been cut beyond it meanwhile. The next probe asks for another one.
+      // The snapshot has arrived, but the log has been compacted beyond it meanwhile. The next probe asks for another one.
       else if (progress.match >= progress.pendingSnapshot) progress.becomeProbe();
       break;
     case 'replicate':

@@ -71,7 +71,7 @@ describe('RaftLog', () => {
     expect(() => new RaftLog(storageOf({ terms: [1, 1] }), 0, 3)).toThrow(/regression: applied/);
   });
 
-  test('does not start on a log that was cut beyond the state machine (R13)', () => {
+  test('does not start on a log that was compacted beyond the state machine (R13)', () => {
     const storage = storageOf({ terms: [1, 1, 1] });
     storage.checkpoint = { index: 2, conf: confOf(['1']) };
     storage.compact(2);

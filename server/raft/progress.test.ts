@@ -18,7 +18,7 @@ describe('Progress', () => {
     expect(() => at(5, 5)).toThrow(/match/);
   });
 
-  test('probes once, then waits for an answer or for a heartbeat that was answered (R7)', () => {
+  test('probes once, then waits for a response or for a heartbeat that was answered (R7)', () => {
     const progress = at(0, 5);
     expect(progress.paused()).toBe(false);
     progress.sentEntries(0, 0);
@@ -28,7 +28,7 @@ describe('Progress', () => {
     progress.heartbeatSent();
     expect(progress.heartbeatAnswered()).toBe(true);
     expect(progress.paused()).toBe(false);
-    // Answers to read rounds do not allow a second append.
+    // Responses to read rounds do not allow a second append.
     progress.sentEntries(1, 1);
     expect(progress.heartbeatAnswered()).toBe(false);
     expect(progress.paused()).toBe(true);
@@ -111,7 +111,7 @@ describe('Progress', () => {
     expect(() => at(9, 10).becomeSnapshot(9)).toThrow(/snapshot/);
   });
 
-  test('tells a commit index once, and only as far as it can be used', () => {
+  test('sends a commit index once, and only as far as it can be used', () => {
     const progress = replicating(5);
     expect(progress.canBumpCommit(4)).toBe(true);
     progress.sentCommit(4);

@@ -30,7 +30,7 @@ export function jointCommittedIndex(
 }
 
 /**
- * Result of the votes known so far. Answers of members that do not vote are ignored. An empty half of a joint configuration agrees to
+ * Result of the votes known so far. Votes of members that do not vote are ignored. An empty half of a joint configuration agrees to
  * everything.
  *
  * @param vote returns the vote of a member, or undefined if none is known

@@ -179,7 +179,7 @@ export class Raft {
       const asked = type === 'vote' && message.transfer;
       if (inLease && !asked) return false;
     }
-    // A pre-vote and its answer name a term that nobody has started (E4).
+    // A pre-vote and its response name a term that nobody has started (E4).
     if (type === 'pre-vote') return this.#answerPreVote(message);
     if (type === 'pre-vote-resp' && message.granted) return this.#countPreVote(message);
     // The handler decides whether the sender leads that term.
@@ -200,15 +200,15 @@ export class Raft {
   #answerLowerTerm(message: Message): void {
     switch (message.type) {
       // A deposed leader keeps sending while this node cannot follow it, because a lost election or a partition has left this node in a
-      // higher term. The answer contains that term, and makes the leader step down. This node's own vote requests would be ignored because
-      // of leader stickiness.
+      // higher term. The response contains that term, and makes the leader step down. This node's own vote requests would be ignored
+      // because of leader stickiness.
       case 'app':
       case 'heartbeat':
       case 'snap':
         this.send({ type: 'app-resp', to: message.from, index: 0, rejected: false, hintIndex: 0, hintTerm: 0 });
         if (message.type === 'snap') handleLateSnap(this, message);
         return;
-      // Without an answer, a pre-candidate of an old term would ask for ever.
+      // Without a response, a pre-candidate of an old term would retry for ever.
       case 'pre-vote':
         this.send({ type: 'pre-vote-resp', to: message.from, granted: false, commit: commitHint(this) });
         return;
@@ -258,7 +258,7 @@ export class Raft {
     appendOwn(this, 'normal', [new Uint8Array(0)]);
   }
 
-  /** Changes the leader that this node follows. Reads that were passed on to another leader get no answer any more (C3). */
+  /** Changes the leader that this node follows. Reads that were passed on to another leader get no response any more (C3). */
   setLeader(leader: PeerId | null): void {
     if (leader === this.leader) return;
     this.leader = leader;

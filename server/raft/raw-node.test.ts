@@ -31,7 +31,7 @@ describe('validateConfig', () => {
   });
 });
 
-describe('a message that cannot be', () => {
+describe('an impossible message', () => {
   const app = { type: 'app', from: '2', to: '1', term: 5, prevIndex: 0, prevTerm: 0, commit: 0, entries: [] } as const;
   const vote = { type: 'vote', from: '2', to: '1', term: 5, lastIndex: 1, lastTerm: 1, transfer: false } as const;
 
@@ -59,7 +59,7 @@ describe('a message that cannot be', () => {
 });
 
 describe('RawNode', () => {
-  test('starts with nothing to say', () => {
+  test('starts with nothing to report', () => {
     const lone = new SingleNode({ terms: [1, 1], hardState: { term: 2, vote: '3' } });
     expect(lone.raw.hasReady()).toBe(false);
     expect(lone.raw.status()).toMatchObject({
@@ -89,7 +89,7 @@ describe('RawNode', () => {
     expect(() => new RawNode(config, storageOf({ conf: confOf(['2', '1']) }))).toThrow(/configuration/);
   });
 
-  test('tells role and leader when they change, and only then', () => {
+  test('reports role and leader when they change, and only then', () => {
     const lone = new SingleNode();
     lone.node.step({ type: 'heartbeat', from: '2', to: '1', term: 1, commit: 0, read: 0 });
     expect(lone.node.takeReady().softState).toEqual({ leader: '2', role: 'follower' });
@@ -130,7 +130,7 @@ describe('RawNode', () => {
     expect(lone.raw.status().commit).toBe(3);
   });
 
-  test('tells what it knows of the others only while it leads', () => {
+  test('reports the progress of members only while it leads', () => {
     const lone = new SingleNode();
     expect(lone.raw.status().progress).toBeNull();
     lone.lead();
@@ -142,7 +142,7 @@ describe('RawNode', () => {
     expect(lone.raw.propose([text('x')])).toEqual({ kind: 'refused', reason: 'not-leader' });
   });
 
-  test('says where a proposal stands', () => {
+  test('returns the log position of a proposal', () => {
     const lone = new SingleNode({ terms: [1], hardState: { term: 4 } });
     lone.lead();
     expect(lone.raw.propose([text('a'), text('b')])).toEqual({ kind: 'accepted', term: 5, firstIndex: 3 });

@@ -6,7 +6,7 @@ const three = confOf(['1', '2', '3']);
 const local = (requestId: number): { kind: 'local'; requestId: number } => ({ kind: 'local', requestId });
 
 describe('LeaderReads', () => {
-  test('confirms a read only by answers to a round that started after it (C1, C2)', () => {
+  test('confirms a read only by responses to a round that started after it (C1, C2)', () => {
     const reads = new LeaderReads(10);
     reads.add(local(1), 5);
     reads.startRound();

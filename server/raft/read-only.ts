@@ -14,7 +14,7 @@ export interface RoundRead {
 }
 
 /**
- * Reads that a leader has yet to answer. Rounds are numbered here, and no number is used twice within a process. An answer to an earlier
+ * Reads that a leader has yet to answer. Rounds are numbered here, and no number is used twice within a process. A response to an earlier
  * heartbeat can therefore never count for a later read, whatever ids the clients use (C2).
  *
  * A read joins the next round. All reads of one turn share a round, so they cause no additional heartbeats.

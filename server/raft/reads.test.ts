@@ -21,7 +21,7 @@ describe('a read at the leader', () => {
     lone.raw.readIndex(1);
     expect(ofType(lone.settle(), 'heartbeat').map((message) => message.read)).toEqual([1, 1]);
     lone.raw.readIndex(2);
-    // The answer to round 1 arrives after read 2 was asked for, and proves nothing about it.
+    // The response to round 1 arrives after read 2 was asked for, and proves nothing about it.
     answerRound(lone, '2', 1);
     expect(lone.node.readStates).toEqual([{ requestId: 1, index: 1 }]);
     answerRound(lone, '2', 2);
@@ -151,7 +151,7 @@ describe('a read at a follower', () => {
     return lone;
   }
 
-  test('is passed on, and its answer comes back under the id of the shell (C3)', () => {
+  test('is passed on, and its response comes back under the id of the shell (C3)', () => {
     const lone = following();
     lone.raw.readIndex(77);
     const [asked] = ofType(lone.settle(), 'read-index');
@@ -163,7 +163,7 @@ describe('a read at a follower', () => {
     expect(lone.node.readStates).toEqual([{ requestId: 77, index: 5 }]);
   });
 
-  test('takes no answer that was meant for the process before it (C2)', () => {
+  test('takes no response that was meant for the process before it (C2)', () => {
     let dice = 0;
     const lone = following({ settings: { random: () => (dice += 0.001) } });
     lone.raw.readIndex(1);
@@ -201,7 +201,7 @@ describe('a read at a follower', () => {
     expect(lone.node.readsLost).toEqual([1]);
   });
 
-  test('is lost when it stands for election, when it is refused, and when no answer comes (C3)', () => {
+  test('is lost when it stands for election, when it is refused, and when no response comes (C3)', () => {
     const standing = following();
     standing.raw.readIndex(1);
     standing.raw.campaign();
@@ -233,7 +233,7 @@ describe('a read at a follower', () => {
     expect(waiting.node.readsLost).toEqual([3]);
   });
 
-  test('that does not lead says so to whoever asks it', () => {
+  test('that does not lead rejects the requests of others', () => {
     const lone = following();
     expect(lone.tell({ type: 'read-index', from: '3', to: '1', term: 1, session: 1, request: 2 })).toMatchObject([
       { type: 'read-index-resp', to: '3', rejected: true },
@@ -257,7 +257,7 @@ test('a deposed leader answers no read with its old state (C1)', () => {
   expect([old.readStates, old.readsLost]).toEqual([[], [1]]);
 });
 
-test('the applied index, which tokens are made of, is told (C5)', () => {
+test('the applied index, which tokens are made of, is reported (C5)', () => {
   const cluster = new Cluster({ conf: confOf(['1']) });
   const leader = cluster.elect('1');
   leader.applyHeld = true;

@@ -4,7 +4,7 @@ import type { Asker, RoundRead } from './read-only.ts';
 import { sendHeartbeat } from './replication.ts';
 import type { PeerId, ReadIndexMessage, ReadIndexRespMessage } from './types.ts';
 
-/** Handles the shell's question for an index to read at. */
+/** Handles the shell's request for an index to read at. */
 export function readIndex(raft: Raft, requestId: number): void {
   if (raft.role === 'leader') {
     if (!ask(raft, { kind: 'local', requestId })) raft.readsLost.push(requestId);
@@ -23,14 +23,14 @@ export function handleReadIndex(raft: Raft, message: ReadIndexMessage): void {
   if (!ask(raft, { kind: 'remote', peer, session, request })) rejectReadIndex(raft, message);
 }
 
-/** Refuses a question, because this node does not lead. The sender then knows at once. */
+/** Refuses a request, because this node does not lead. The sender then knows at once. */
 export function rejectReadIndex(raft: Raft, message: ReadIndexMessage): void {
   const { from: to, session, request } = message;
   raft.send({ type: 'read-index-resp', to, session, request, rejected: true, index: 0 });
 }
 
 export function handleReadIndexResp(raft: Raft, message: ReadIndexRespMessage): void {
-  // The answer is for an earlier process on this node, whose read had the same number.
+  // The response is for an earlier process on this node, whose read had the same number.
   if (message.session !== raft.session) return;
   const requestId = raft.forwardedReads.take(message.request);
   if (requestId === null) return;

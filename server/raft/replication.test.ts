@@ -341,7 +341,7 @@ describe('snapshots (R10, R12)', () => {
     expect(state()).toBe('replicate');
   });
 
-  test('when the log was cut further meanwhile, another snapshot is sent', () => {
+  test('when the log was compacted further meanwhile, another snapshot is sent', () => {
     const cluster = behind();
     let cut = false;
     cluster.onDeliver = (message) => {
@@ -358,7 +358,7 @@ describe('snapshots (R10, R12)', () => {
     expect(cluster.node('3').raw.status().applied).toBe(cluster.node('1').raw.status().commit);
   });
 
-  /** Returns a leader whose log is cut at index 3, while member 2 has acknowledged only index 1 and is probed from there. */
+  /** Returns a leader whose log is compacted to index 3, while member 2 has acknowledged only index 1 and is probed from there. */
   function probingBelowTheCut(active: boolean): SingleNode {
     const lone = new SingleNode({ terms: [1, 1, 1], hardState: { term: 1, commit: 3 } });
     lone.settle();

@@ -6,11 +6,11 @@ import { formatTranscript, parseTranscript, TranscriptRunner } from './testing/t
 const folder = join(import.meta.dirname, 'testdata');
 const files = readdirSync(folder).filter((name) => name.endsWith('.txt'));
 
-/** Whether to record what the cluster says now. Review the difference before you commit it. */
+/** Whether to record the current output. Review the difference before you commit it. */
 const rewrite = process.env['CONFMAN_REWRITE'] === '1';
 
 describe('transcripts', () => {
-  test.each(files)('says what is recorded in %s', (name) => {
+  test.each(files)('prints what is recorded in %s', (name) => {
     const path = join(folder, name);
     const source = readFileSync(path, 'utf8');
     const runner = new TranscriptRunner();

@@ -101,7 +101,7 @@ export interface VoteMessage extends Envelope, CommitHint {
   readonly transfer: boolean;
 }
 
-/** Voter to candidate: the answer to a vote request. A granted vote is sent only once term and vote are durable. */
+/** Voter to candidate: the response to a vote request. A granted vote is sent only once term and vote are durable. */
 export interface VoteRespMessage extends Envelope, CommitHint {
   readonly type: 'vote-resp';
   readonly granted: boolean;
@@ -118,7 +118,7 @@ export interface PreVoteMessage extends Envelope, CommitHint {
 }
 
 /**
- * Answer to a pre-vote. `term` is that of the request if the vote is granted, otherwise the voter's own, so that an outdated candidate
+ * Response to a pre-vote. `term` is that of the request if the vote is granted, otherwise the voter's own, so that an outdated candidate
  * catches up.
  */
 export interface PreVoteRespMessage extends Envelope, CommitHint {
@@ -126,7 +126,7 @@ export interface PreVoteRespMessage extends Envelope, CommitHint {
   readonly granted: boolean;
 }
 
-/** Leader to follower: `entries` that follow `prevIndex` and `prevTerm` directly. Without entries it probes, or only tells `commit`. */
+/** Leader to follower: `entries` that follow `prevIndex` and `prevTerm` directly. Without entries it probes, or only carries `commit`. */
 export interface AppMessage extends Envelope {
   readonly type: 'app';
   readonly prevIndex: number;
@@ -136,7 +136,7 @@ export interface AppMessage extends Envelope {
 }
 
 /**
- * Follower to leader: the answer to an append. It always waits for the disk.
+ * Follower to leader: the response to an append. It always waits for the disk.
  *
  * If not rejected, the follower's log is durable and equal to the leader's up to `index`, and the hints are 0. If rejected, `index` is the
  * `prevIndex` that did not match, and `hintIndex` with `hintTerm` is the last position of the follower that may match.
@@ -157,7 +157,8 @@ export interface HeartbeatMessage extends Envelope {
 }
 
 /**
- * Answer to a heartbeat. With the same `read` it proves that the receiver still followed the sender in `term` after that round had started.
+ * Response to a heartbeat. With the same `read` it proves that the receiver still followed the sender in `term` after that round had
+ * started.
  */
 export interface HeartbeatRespMessage extends Envelope {
   readonly type: 'heartbeat-resp';
@@ -181,7 +182,7 @@ export interface TimeoutNowMessage extends Envelope {
 
 /**
  * Follower to leader: asks for an index at which a read may be answered. `session` is drawn at random when a core starts, and `request`
- * counts its questions. Both are returned unchanged, and the leader numbers its rounds by itself (C2).
+ * counts its requests. Both are returned unchanged, and the leader numbers its rounds by itself (C2).
  */
 export interface ReadIndexMessage extends Envelope {
   readonly type: 'read-index';
@@ -190,7 +191,7 @@ export interface ReadIndexMessage extends Envelope {
 }
 
 /**
- * Leader to follower: the answer to a question for an index. `index` is 0 if it is rejected, because the receiver does not lead or has too
+ * Leader to follower: the response to a request for an index. `index` is 0 if it is rejected, because the receiver does not lead or has too
  * many reads pending.
  */
 export interface ReadIndexRespMessage extends Envelope {
@@ -223,7 +224,7 @@ export type MessageType = Message['type'];
 // ---------------------------------------------------------------------------------------------------------------------
 
 /**
- * Settings of one member of one group. Times are in ticks, and chance is a function, because the core has neither a clock nor a random
+ * Settings of one member of one group. Times are in ticks, and randomness is a function, because the core has neither a clock nor a random
  * generator.
  */
 export interface RaftConfig {
@@ -258,7 +259,7 @@ export type LogGap = 'compacted' | 'unavailable';
 
 /**
  * Log and state machine as the core reads them. The core never writes: it asks for writes in `Ready`, and reads only what `onPersisted` has
- * confirmed. Answers are synchronous.
+ * confirmed. Calls are synchronous.
  */
 export interface RaftStorage {
   /** State at the start. Read once, when the core is created. */
@@ -305,7 +306,7 @@ export interface Ready {
   /** Entries to apply in order. They are committed, and durable on this node. */
   readonly committedEntries: readonly Entry[];
   readonly readStates: readonly ReadState[];
-  /** Reads that will get no index any more. They can be asked again. */
+  /** Reads that will get no index any more. They can be retried. */
   readonly readsLost: readonly number[];
   /** New soft state, if it has changed. */
   readonly softState?: SoftState | undefined;
@@ -324,7 +325,7 @@ export type RefusalReason =
   | 'invalid-change';
 
 /**
- * Answer to a proposal. An accepted one has a place in this leader's log, and no more is certain: its entries `firstIndex`, `firstIndex +
+ * Result of a proposal. An accepted one has a place in this leader's log, and no more is certain: its entries `firstIndex`, `firstIndex +
  * 1`, … count as done only when they are applied at these indexes with this `term`.
  */
 export type ProposeResult =

@@ -1,6 +1,6 @@
 /**
  * One node on the consensus thread: from an empty or known data directory, through forming or joining, to serving, with all services that
- * need other nodes. Its surroundings come in through the options, so that the simulator runs the same code.
+ * need other nodes. Its dependencies come in through the options, so that the simulator runs the same code.
  */
 import type { WallMs } from '../clock/clock.ts';
 import type { ClockValue } from '../clock/hlc.ts';

@@ -17,7 +17,7 @@ import type { Logger, Runtime } from '../node/runtime.ts';
 import type { StateStorage } from '../node/snapshots/state-storage.ts';
 import type { EncryptionReporter } from '../node/node-encryption.ts';
 
-/** Surroundings of a node: the real ones on the consensus thread, or simulated ones. */
+/** Dependencies of a node: the real ones on the consensus thread, or simulated ones. */
 export interface ConsensusNodeOptions {
   readonly name: string;
   readonly clusterName: string;
@@ -33,7 +33,7 @@ export interface ConsensusNodeOptions {
   /** Limits of the core, per group. */
   readonly limits?: CoreLimits | undefined;
   readonly readyLagEntriesMax: number;
-  /** SHA-256 of the first API key of a new cluster, in hexadecimal. The caller draws the key. */
+  /** SHA-256 of the first API key of a new cluster, in hexadecimal. The caller generates the key. */
   readonly seedKeyHash: string;
   readonly retention: { readonly revisionsPerKey: number; readonly revisionsMs: number; readonly auditMs: number };
   readonly runtime: Runtime;

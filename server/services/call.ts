@@ -1,4 +1,4 @@
-/** Requests as services see them, and where their answers come from: plain data. */
+/** Requests and their results as services see them: plain data. */
 import type { LogPosition } from '../../lib/contract/model.ts';
 import type { Restriction } from '../../lib/contract/restricted.ts';
 import type { Principal } from '../auth/principal.ts';
@@ -11,7 +11,7 @@ export interface Call {
   readonly principal: Principal;
   readonly requestId: string;
   readonly consistency: ConsistencyRequest;
-  /** Returns a signal that aborts when the client is gone. The signal is made on first use. */
+  /** Returns a signal that aborts when the client disconnects. The signal is made on first use. */
   readonly gone: () => AbortSignal;
   /** Whether another node relayed the request to this one. It may not be relayed again. */
   readonly relayed: boolean;
@@ -56,7 +56,7 @@ export interface WriteCall extends Call {
   };
 }
 
-/** Result of a write: its position in the log, and whether it is the stored answer to an earlier request. */
+/** Result of a write: its position in the log, and whether it is the stored response to an earlier request. */
 export interface WriteResult<T> {
   readonly data: T;
   readonly group: string;
@@ -88,12 +88,12 @@ export interface Rendered {
 /** Result of a read, with the state that it was read from. */
 export interface ReadResult<T> extends ReadFacts {
   readonly data: T;
-  /** Index at which the set of namespaces that the group keeps last changed (`ReadAnswer.ownershipIndex`). */
+  /** Index at which the set of namespaces that the group owns last changed. */
   readonly ownershipIndex?: number | undefined;
-  /** As `ReadAnswer.guard`. */
+  /** Epoch of the rules that this node must have applied before it returns the data. */
   readonly guard?: number | undefined;
   /** Present if the data is in the read cache. */
   readonly rendered?: Rendered | undefined;
-  /** Whether the data came from the archive of a retired group, which `default` keeps. The answer then carries no version of `group`. */
+  /** Whether the data came from the archive of a retired group, which `default` keeps. The response then carries no version of `group`. */
   readonly archived?: boolean | undefined;
 }

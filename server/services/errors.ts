@@ -1,4 +1,4 @@
-/** Errors of services: problems with codes of the closed list, and answers that another node is to give. */
+/** Errors of services: problems with codes of the closed list, and signals that another node has to respond. */
 import type { Problem, ProblemDetailError } from '../../lib/contract/schemas/problem.ts';
 import type { ProblemCode } from '../../lib/contract/problems.ts';
 import type { ConsistencyMode, LogPosition } from '../../lib/contract/model.ts';
@@ -26,15 +26,15 @@ export type ProblemExtras = Partial<
   >
 > & { readonly errors?: ProblemDetailError[] | undefined };
 
-/** The state that an error was decided from, for the version headers of the answer. */
+/** The state that an error was decided from, for the version headers of the response. */
 export interface DecidedAt {
   readonly group: string;
   readonly position: LogPosition;
-  /** Whether this is the stored answer to an earlier request with the same idempotency key. */
+  /** Whether this is the stored response to an earlier request with the same idempotency key. */
   readonly replayed?: boolean | undefined;
 }
 
-/** State of one group that an answer was read from. */
+/** State of one group that a response was read from. */
 export interface GroupFacts {
   readonly group: string;
   readonly applied: LogPosition;
@@ -58,7 +58,7 @@ export class ServiceError extends Error {
   readonly code: ProblemCode;
   readonly extras: ProblemExtras;
   readonly decidedAt: DecidedAt | null;
-  /** The read that found the error, for the version headers of the answer. */
+  /** The read that found the error, for the version headers of the response. */
   readonly read: ReadFacts | null;
   constructor(
     code: ProblemCode,
@@ -100,7 +100,7 @@ export class LeaderRedirect extends Error {
   }
 }
 
-/** Has this node relay the whole request to the leader. `instead` is the answer if that fails. */
+/** Has this node relay the whole request to the leader. `instead` is the response if that fails. */
 export class LeaderForward extends Error {
   override readonly name = 'LeaderForward';
   readonly node: string;
@@ -114,7 +114,7 @@ export class LeaderForward extends Error {
   }
 }
 
-/** The client is gone, so nobody is left to answer. */
+/** The client has disconnected, so no response is sent. */
 export class ClientGone extends Error {
   override readonly name = 'ClientGone';
   constructor() {
@@ -122,7 +122,7 @@ export class ClientGone extends Error {
   }
 }
 
-/** The group does not keep the namespace. Routing catches this and looks again; it never leaves the services. */
+/** The group does not own the namespace. Routing catches this and resolves the placement again; it never leaves the services. */
 export class GroupMoved extends Error {
   override readonly name = 'GroupMoved';
   readonly group: string;

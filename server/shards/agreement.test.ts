@@ -20,7 +20,7 @@ test.each<[State | null, State | null]>([
   ['fenced', 'owned'],
   ['released', 'owned'],
   ['forgotten', 'owned'],
-])('states go together where one side keeps the range: %s, %s', (giver, taker) => {
+])('states agree if one side owns the range: %s, %s', (giver, taker) => {
   expect(disagreement(states(giver, taker), () => parties)).toBeNull();
 });
 
@@ -30,12 +30,12 @@ test.each<[State | null, State | null]>([
   ['fenced', 'voided'],
   ['released', 'importing'],
   [null, 'owned'],
-])('states do not go together where both sides or neither keep it: %s, %s', (giver, taker) => {
+])('states disagree if both sides or neither own it: %s, %s', (giver, taker) => {
   expect(disagreement(states(giver, taker), () => parties)).toBe('m1-1');
   expect(disagreement(states(giver, taker), () => null)).toBe('m1-1');
 });
 
-test('a group that is gone has handed on what it had', () => {
+test('a removed group counts as having transferred its ranges', () => {
   const [a, b] = states('released', 'owned') as [GroupMoves, GroupMoves];
   expect(disagreement([a], () => parties)).toBeNull();
   expect(disagreement([b], () => parties)).toBeNull();

@@ -1,10 +1,10 @@
 /**
- * Decides whether answers of several groups fit together. During a move there is a moment in which neither group keeps the range, and
- * replicas that lag may both claim it. An answer over several groups is complete only if exactly one side of every move keeps its range.
+ * Decides whether results of several groups are consistent. During a move there is a moment in which neither group owns the range, and
+ * replicas that lag may both claim it. A result over several groups is complete only if exactly one side of every move owns its range.
  */
 import type { MoveRecord } from './import.ts';
 
-/** Records of moves in the states that one group's answer was read from. */
+/** Records of moves in the states that one group's result was read from. */
 export interface GroupMoves {
   readonly group: string;
   readonly records: readonly Pick<MoveRecord, 'move' | 'state'>[];
@@ -18,7 +18,7 @@ interface Sides {
 const GIVEN: ReadonlySet<MoveRecord['state']> = new Set(['fenced', 'released', 'forgotten']);
 
 /**
- * Finds a move whose range is kept by both groups or by neither, in these states; null if all moves fit.
+ * Finds a move whose range is owned by both groups or by neither, in these states; null if all moves fit.
  *
  * @param partiesOf returns the two groups of a move, or null if the registry does not know it
  */

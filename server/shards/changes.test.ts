@@ -128,7 +128,7 @@ describe('changes of the registry', () => {
     expect(ok(announce(stuck, EMPTY)).moves).toMatchObject([{ from: 'b', to: 'default' }]);
   });
 
-  test('let go of a group only when nothing routes to it and nothing moves', () => {
+  test('retire a group only when nothing routes to it and nothing moves', () => {
     const moving = ok(announce(WITH_GROUPS, route('x', 'a')));
     expect(codeOf(retireGroup(moving, 'a'))).toBe('group-in-use');
     expect(codeOf(retireGroup(moving, 'default'))).toBe('group-in-use');

@@ -148,7 +148,7 @@ export function planChange(registry: Pick<Registry, 'routes' | 'partitions' | 'm
   return planMoves(registry, after, registry.moves);
 }
 
-/** The fault of a routing for this registry, in words; null if it has none. */
+/** The validation error of a routing for this registry, in words; null if it has none. */
 export function routingFault(registry: Pick<Registry, 'groups'>, { routes, partitions }: Routing): string | null {
   const usable = new Set(registry.groups.filter(({ state }) => state === 'active').map(({ id }) => id));
   if (partitions.length !== PARTITIONS) return `there are ${PARTITIONS} partitions, not ${partitions.length}`;

@@ -9,7 +9,7 @@ export interface Origin extends LogPosition {
   readonly group: string;
 }
 
-/** One kept revision of a key. A deletion has no value and no hash. */
+/** One retained revision of a key. A deletion has no value and no hash. */
 export interface RevisionImport {
   readonly kind: 'revision';
   readonly namespace: string;
@@ -47,7 +47,7 @@ export interface NamespaceImport {
   } | null;
 }
 
-/** The first answer to an idempotent request. */
+/** The first response to an idempotent request. */
 export interface RecordImport {
   readonly kind: 'record';
   readonly scope: string;
@@ -89,11 +89,11 @@ export interface MoveCursor {
   readonly names: string | null;
   /** Id of the source's last audit event that was checked for changes of namespaces. */
   readonly events: number;
-  /** Id of the source's last revision that was looked at. */
+  /** Id of the source's last revision that was scanned. */
   readonly revisions: number;
-  /** Id of the source's last record of a request that was looked at. */
+  /** Id of the source's last record of a request that was scanned. */
   readonly records: number;
-  /** Id of the last row that was looked at, by table (`TableRowImport`); absent while all these tables are empty. */
+  /** Id of the last row that was scanned, by table (`TableRowImport`); absent while all these tables are empty. */
   readonly tables?: Readonly<Record<string, number>> | undefined;
 }
 
@@ -115,7 +115,7 @@ export interface MoveRecord {
   readonly cursor: MoveCursor | null;
   /** Last index of the giving group's log that counts for the range. The receiving group knows it from `owned` on. */
   readonly fromFinalIndex: number | null;
-  /** Greatest epoch of the rules that the group was told. Only in answers to steps; absent if there is none. */
+  /** Greatest epoch of the rules that the group has received. Only in results of steps; absent if there is none. */
   readonly guard?: number | undefined;
   /** Whether that epoch guards reads too. */
   readonly restricts?: boolean | undefined;

@@ -44,7 +44,7 @@ export interface Survivors {
 
 type Move = Pick<RegistryMove, 'id' | 'from' | 'to' | 'range'>;
 
-/** Whether a surviving giver still has all rows of the move. */
+/** Whether a surviving source group still has all rows of the move. */
 function hasRows(giver: SurvivingRecord | undefined): boolean {
   return giver === undefined || giver.state === 'lifted' || (giver.state === 'fenced' && !giver.isDropping);
 }
@@ -109,7 +109,7 @@ export function settleMoves(registry: Registry, { lost, startIndex, surviving }:
   }
   const moves = open.map((move): RegistryMove => {
     const { id, from, to, phase } = move;
-    // The copy may be ahead of a giver without a fence, and would then skip the next writes.
+    // The copy may be ahead of a source group without a fence, and would then skip the next writes.
     if (phase === 'announced' && recordOf(to, id)?.state === 'importing' && !recordOf(from, id)) return { ...move, abort: true };
     if (phase !== 'announced' || lost.has(from) === lost.has(to)) return move;
     const record = recordOf(lost.has(from) ? to : from, id);

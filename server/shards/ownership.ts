@@ -1,10 +1,10 @@
-/** Decides which namespaces a group keeps, by its records of moves in the order of its log. */
+/** Decides which namespaces a group owns, by its records of moves in the order of its log. */
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import type { MoveRecord } from './import.ts';
 import { covers } from './range.ts';
 import type { ShardRange } from './types.ts';
 
-/** The part of a move's record that decides which namespaces the group keeps. */
+/** The part of a move's record that decides which namespaces the group owns. */
 export interface Decision {
   readonly state: MoveRecord['state'];
   readonly range: ShardRange;
@@ -29,14 +29,14 @@ function effectOf(state: MoveRecord['state']): 'kept' | 'gone' | null {
   }
 }
 
-/** Whether a group keeps a namespace, and since when. */
+/** Whether a group owns a namespace, and since when. */
 export interface Keeping {
   readonly kept: boolean;
   /** Log index of the decision; 0 if there never was one. */
   readonly since: number;
 }
 
-/** Most namespaces whose answer is cached. Beyond that the cache is cleared. */
+/** Most namespaces whose ownership is cached. Beyond that the cache is cleared. */
 const KNOWN_MAX = 10_000;
 
 export class Ownership {

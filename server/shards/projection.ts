@@ -4,13 +4,13 @@ import type { LedgerRow } from './types.ts';
 
 /** What a token demands of one replica of the group that a read goes to. */
 export interface Projection {
-  /** Elements of that group itself, to be judged by term and index. */
+  /** Elements of that group itself, to be checked by term and index. */
   readonly own: Token;
   /** Index that the replica must have applied, so that it has everything which the data's earlier groups had acknowledged; 0 for none. */
   readonly appliedMin: number;
   /**
    * Elements of other groups that no known move explains. Either they belong to other namespaces, or they are newer than the ledger and the
-   * namespace has been in their group since. The reader has to find out which before it trusts the ledger. The epoch in the token does not
+   * namespace has been in their group since. The caller has to find out which before it trusts the ledger. The epoch in the token does not
    * help: it is that of the answering node, whose registry may be older than its groups' records of moves.
    */
   readonly unexplained: Token;

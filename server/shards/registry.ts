@@ -29,7 +29,7 @@ export interface GroupLoss {
   readonly forks: Readonly<Record<string, number>>;
 }
 
-/** The point at which a restore or a recovery has cut the log of a group. */
+/** The point at which a restore or a recovery has truncated the log of a group. */
 export interface GroupFork {
   /** Last index that was kept. */
   readonly index: number;

@@ -39,7 +39,7 @@ describe('routing', () => {
     expect(place('teams')).toBe('p1');
   });
 
-  test('is what a search through all routes says', () => {
+  test('agrees with a linear search through all routes', () => {
     fc.assert(
       fc.property(routing, namespace, partition, (all, name, number) => {
         const covering = all.routes.filter(({ prefix }) => isAtOrBelow(name, prefix)).toSorted((a, b) => b.prefix.length - a.prefix.length);
@@ -63,7 +63,7 @@ describe('a plan', () => {
     );
   });
 
-  test('is nothing where nothing changes', () => {
+  test('is empty if nothing changes', () => {
     fc.assert(
       fc.property(routing, (all) => {
         expect(planMoves(all, all)).toEqual([]);
@@ -71,7 +71,7 @@ describe('a plan', () => {
     );
   });
 
-  test('says a range so that later routes do not change it', () => {
+  test('describes a range so that later routes do not change it', () => {
     const [move] = planMoves(one('x', 'a'), { ...one('x', 'a'), routes: [{ prefix: 'x', group: 'b' }] });
     expect(move).toEqual({ from: 'a', to: 'b', range: [{ prefix: 'x', except: [], partitions: null }] });
     const [hashed] = planMoves(one('x/y', 'a'), {
@@ -145,7 +145,7 @@ describe('a token', () => {
     expect(unexplained(`${registry},${version}`)).toEqual(parseToken(version));
   });
 
-  test('never lets a reader miss a write of his, through any sequence of moves', () => {
+  test('never lets a client miss its own write, through any sequence of moves', () => {
     const step = fc.oneof(
       fc.record({ kind: fc.constant('write' as const) }),
       fc.record({ kind: fc.constantFrom('move' as const, 'elsewhere' as const), to: fc.constantFrom('a', 'b', 'c') }),
@@ -161,14 +161,14 @@ describe('a token', () => {
         const ledger: LedgerRow[] = [];
         const seen = new Map<string, number>();
         let owner = 'a';
-        /** First index of the owner's log at which the reader's last write is visible; 0 before the first write. */
+        /** First index of the owner's log at which the client's last write is visible; 0 before the first write. */
         let visibleFrom = 0;
         for (const action of steps) {
           if (action.kind === 'write') {
             visibleFrom = append(owner);
             seen.set(owner, visibleFrom);
           } else if (action.kind === 'elsewhere') {
-            // A write to another range of the group raises the reader's token, but does not touch this range.
+            // A write to another range of the group raises the client's token, but does not touch this range.
             seen.set(action.to, append(action.to));
           } else if (action.to !== owner) {
             const [fromFinalIndex, toStartIndex] = [append(owner), append(action.to)];

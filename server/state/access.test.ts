@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { inScope, namespaceRanges, prefixEnd } from './access.ts';
 
-/** Names over few letters, so that prefixes meet. `-`, `.` and `0` stand around `/` in ASCII. */
+/** Names from a small alphabet, so that prefixes collide. `-`, `.` and `0` surround `/` in ASCII. */
 const name = fc.stringMatching(/^[ab0](?:[-.0ab]{0,2}\/[ab0])?[-.0ab]{0,2}$/);
 
 describe('inScope', () => {

@@ -22,7 +22,7 @@ export function prefixEnd(prefix: string): string | null {
   const points = Array.from(prefix, (char) => char.codePointAt(0) as number);
   for (let last = points.pop(); last !== undefined; last = points.pop()) {
     if (last >= 0x10_ffff) continue;
-    // Surrogates are no characters, so U+E000 follows U+D7FF.
+    // Surrogates are not characters, so U+E000 follows U+D7FF.
     points.push(last === 0xd7ff ? 0xe000 : last + 1);
     return String.fromCodePoint(...points);
   }

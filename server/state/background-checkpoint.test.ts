@@ -51,7 +51,7 @@ test('copies what it may while somebody reads an older state, and ends', () => {
   });
 });
 
-test('makes no file where the state has gone', () => {
+test('creates no file if the state was deleted', () => {
   inTempDir((dir) => {
     const path = join(dir, 'state.db');
     expect(() => backgroundCheckpoint(path)).toThrow(StateWriteError);

@@ -109,7 +109,7 @@ const GOLDEN: readonly Command[] = [
 ];
 
 describe('encoding', () => {
-  test('gives back every command and stamp', () => {
+  test('round-trips every command and stamp', () => {
     fc.assert(
       fc.property(body, fc.boolean(), (one, stamped) => {
         const sent = command(one, { idempotency: stamped ? { scope: 's', request: 'q' } : null });
@@ -127,7 +127,7 @@ describe('encoding', () => {
     expect(hash.digest('hex')).toBe('f25d5bed95637fb8a3534b858eb7ff3fd5f3c60500d9ee4fe80a11a3f1dd9146');
   });
 
-  test('stands as documented when looked at byte by byte', () => {
+  test('has the documented byte layout', () => {
     const bytes = Buffer.from(encodeCommand(command(write('a', [put('k', 'né')])), STAMP));
     expect(bytes.subarray(0, 12).toString('hex')).toBe(`01${STAMP.ms.toString(16).padStart(12, '0')}0007026e31`);
     const headerLength = bytes.readUInt32BE(12);
@@ -196,7 +196,7 @@ function withHeader(of: Command, change: (header: Record<string, unknown>) => un
 describe('decoding', () => {
   const sent = command(write('a', [put('k', 'value')]));
 
-  test('refuses a command cut at any byte, or with bytes to spare', () => {
+  test('refuses a command truncated at any byte, or with trailing bytes', () => {
     const bytes = encodeCommand(sent, STAMP);
     for (let length = 0; length < bytes.length; length++) {
       expect(() => decodeCommand(bytes.subarray(0, length))).toThrow(MalformedCommandError);

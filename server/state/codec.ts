@@ -156,7 +156,7 @@ export interface DecodedCommand {
  * Decodes the data of an entry. Every byte has to be understood.
  *
  * @throws UnknownCommandError for a level or type that this program does not know
- * @throws MalformedCommandError for bytes that are no command
+ * @throws MalformedCommandError for bytes that are not a command
  */
 export function decodeCommand(bytes: Uint8Array): DecodedCommand {
   const stampEnd = nodeEnd(bytes);

@@ -35,7 +35,7 @@ describe('connections', () => {
     });
   });
 
-  test('keep the plan of a statement whatever number of rows is asked for', () => {
+  test('keep the plan of a statement whatever number of rows is requested', () => {
     const { sqlite, db } = connectMemory();
     sqlite.exec('CREATE TABLE t (id INTEGER PRIMARY KEY)');
     sqlite.exec('INSERT INTO t VALUES (1), (2), (3)');

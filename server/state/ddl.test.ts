@@ -24,7 +24,7 @@ describe('the statements that create the tables', () => {
   const { sqlite } = connectMemory();
   createTables(sqlite);
 
-  test('make the very tables that drizzle is told of', () => {
+  test('create exactly the tables of the drizzle schema', () => {
     const made = sqlite.prepare("SELECT name FROM sqlite_master WHERE type = 'table' ORDER BY name").pluck().all();
     expect(made).toEqual(TABLES.map((table) => getTableConfig(table).name).toSorted());
     for (const table of TABLES) {
@@ -43,7 +43,7 @@ describe('the statements that create the tables', () => {
     }
   });
 
-  test('make the very indexes that drizzle is told of', () => {
+  test('create exactly the indexes of the drizzle schema', () => {
     for (const table of TABLES) {
       const { name, indexes } = getTableConfig(table);
       const found = sqlite.pragma(`index_list(${name})`) as readonly { name: string; unique: number; partial: number }[];
@@ -71,7 +71,7 @@ describe('the statements that create the tables', () => {
 });
 
 describe('versions of the format', () => {
-  test('lead from the first to the very tables that are created now, with what was in them', () => {
+  test('migrate from the first to exactly the current tables, with their rows', () => {
     const { sqlite } = connectMemory();
     createFormat1(sqlite);
     sqlite.exec("INSERT INTO entries VALUES (1, 'a', 'k', 2, 1, 2, 'text', 0, 5, 1, 9)");
@@ -89,7 +89,7 @@ describe('versions of the format', () => {
     expect(sqlite.prepare('SELECT scope, namespace FROM idempotency').raw().get()).toEqual(['s', null]);
   });
 
-  test('are carried forward step by step when a later program opens an older state', () => {
+  test('are migrated step by step when a later program opens an older state', () => {
     const { sqlite } = connectMemory();
     createTables(sqlite);
     const steps = new Map([
@@ -102,7 +102,7 @@ describe('versions of the format', () => {
     expect(sqlite.prepare('SELECT extra FROM meta').pluck().get()).toBe(6);
   });
 
-  test('stay at the last whole step when one fails, and say what is missing when no way is known', () => {
+  test('stay at the last complete step when one fails, and name a missing migration', () => {
     const { sqlite } = connectMemory();
     createTables(sqlite);
     const steps = new Map([

@@ -20,7 +20,7 @@ export class UnknownCommandError extends Error {
   override readonly name = 'UnknownCommandError';
 }
 
-/** Bytes that are no command, because of a bug of the proposer or damage that the log's checksums did not find. The replica stops. */
+/** Bytes that are not a command, because of a bug of the proposer or damage that the log's checksums did not find. The replica stops. */
 export class MalformedCommandError extends Error {
   override readonly name = 'MalformedCommandError';
 }

@@ -23,7 +23,7 @@ const member = (incarnation: string): MemberInfo => ({
   url: 'http://n1.invalid',
 });
 
-test('a fork closes the lineage at the applied index, begins a new one of one member, and says so in the audit', () => {
+test('a fork closes the lineage at the applied index, begins a new one of one member, and records that in the audit', () => {
   const path = join(dir, 'state.db');
   const confState = { voters: ['n1@1', 'n2@1'], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
   const create = {

@@ -67,7 +67,7 @@ export function forkState(path: string, fork: Fork): LogPosition {
   });
 }
 
-/** Records in the registry of `default` where the log of each group is cut. Call it before the state is forked. */
+/** Records in the registry of `default` where the log of each group is forked. Call it before the state is forked. */
 export function recordForks(path: string, starts: readonly GroupStart[]): void {
   withNamedErrors('write', () => {
     const { db, sqlite } = connectWriter(path);
@@ -117,7 +117,7 @@ const LOST_CHANGES = 2 ** 32;
 
 /**
  * Invalidates numbers from the lost history. Every entry counts as changed now, so that waiting clients wake up. Groups other than
- * `default` may know an epoch of the rules that the restored `default` does not have, and are told again.
+ * `default` may know an epoch of the rules that the restored `default` does not have, and are notified again.
  */
 function forgetWhatIsOver({ db }: Connection, group: string, lineageId: string): void {
   const { level, lastChange } = must(db.select().from(meta).get(), 'a state has its meta row');

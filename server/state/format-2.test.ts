@@ -14,7 +14,7 @@ function opened(): Harness {
   return h;
 }
 
-test('a state that the release before wrote opens whole, and stays one for that release until the level rises', () => {
+test('a state of format 2 opens intact, and stays readable by its release until the level rises', () => {
   const h = opened();
   expect(h.machine.applied()).toEqual({ term: 1, index: 6 });
   expect([h.value('shop/prod', 'db/url'), h.value('shop/prod', 'größe'), h.value('shop/prod', 'gone')]).toEqual([
@@ -31,7 +31,7 @@ test('a state that the release before wrote opens whole, and stays one for that 
   expect(again.hash()).toBe(h.machine.hash());
 });
 
-test('a state of the format before rises to the next level with everything that it brings', () => {
+test('a state of format 2 rises to level 3 with all features of that level', () => {
   const h = opened();
   h.run({ type: 'raise-level', level: 3 });
   expect(markOf(h)).toBe(3);

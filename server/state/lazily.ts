@@ -2,7 +2,7 @@
 export type Lazy<T> = { readonly [N in keyof T]: T[N] extends () => infer V ? V : never };
 
 /**
- * Makes the fields of an object when they are first read, and keeps them. Most statements of a connection are never run, and preparing one
+ * Makes the fields of an object when they are first read, and caches them. Most statements of a connection are never run, and preparing one
  * takes longer than running it.
  */
 export function lazily<T extends Readonly<Record<string, () => unknown>>>(makers: T): Lazy<T> {

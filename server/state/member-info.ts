@@ -12,8 +12,8 @@ export interface MemberInfo {
   /** Base URL of the public port, as clients reach it. */
   readonly url: string;
   /**
-   * Random text from the disk of a member that was added to a formed cluster, so that no other disk can join in its name. Null until it has
-   * come.
+   * Random token from the disk of a member that was added to a formed cluster, so that no other disk can join in its name. Null until the
+   * member has joined.
    */
   readonly claim?: string | null | undefined;
   /** Id of the member that this one replaces when it becomes a voter. */

@@ -1,5 +1,5 @@
 /**
- * Tests properties of random logs: replicas agree however the entries are batched, and their answers equal those of a simple model in
+ * Tests properties of random logs: replicas agree however the entries are batched, and their results equal those of a simple model in
  * memory.
  */
 import fc from 'fast-check';
@@ -72,7 +72,7 @@ function steps(bodies: fc.Arbitrary<CommandBody>): fc.Arbitrary<readonly Step[]>
   });
 }
 
-/** Ways in which the entries of a deleted namespace end: in one step, or in portions between other commands. */
+/** Ways to delete the entries of a namespace: in one step, or in batches between other commands. */
 const ENDS = {
   'at once': { level: 1, endedAtOnceMax: undefined },
   'in portions': { level: PEOPLE_LEVEL, endedAtOnceMax: 0 },
@@ -234,7 +234,7 @@ class Model {
 }
 
 describe.each(EACH_END)('a machine in which namespaces end %s', (end) => {
-  test('answers every command and query as the model does', () => {
+  test("gives the model's result for every command and query", () => {
     fc.assert(
       fc.property(steps(bodiesOf[end] ?? body), (all) => {
         const h = new Harness(machineOf(end));
@@ -289,7 +289,7 @@ describe.each(EACH_END)('a machine in which namespaces end %s', (end) => {
     );
   });
 
-  test('tells every change in order, so that a watcher who follows along holds the same entries', () => {
+  test('reports every change in order, so that a watcher who follows along holds the same entries', () => {
     fc.assert(
       fc.property(steps(bodiesOf[end] ?? body), fc.integer({ min: 1, max: 4 }), (all, rowsMax) => {
         const h = new Harness(machineOf(end));
@@ -324,7 +324,7 @@ describe.each(EACH_END)('a machine in which namespaces end %s', (end) => {
     );
   });
 
-  test('after retention answers as of an index rightly or says that it cannot', () => {
+  test('after retention, reads correctly as of an index or reports that it cannot', () => {
     fc.assert(
       fc.property(steps(bodiesOf[end] ?? body), retention, (all, expire) => {
         const h = new Harness(machineOf(end));

@@ -27,7 +27,7 @@ export const meta = sqliteTable('meta', {
   /** Log index at which the group's set of namespaces last changed (`moves`); 0 if it never did. */
   ownershipIndex: integer('ownership_index').notNull(),
   /**
-   * Greatest epoch of the rules that the group was told: the log index in `default` of the last change of a document or revocation of a
+   * Greatest epoch of the rules that the group has received: the log index in `default` of the last change of a document or revocation of a
    * key. In `default` it is the epoch itself. 0 if there is none.
    */
   guard: integer('guard').notNull(),
@@ -83,7 +83,7 @@ export const audit = sqliteTable(
   (t) => [index('audit_by_hlc').on(t.hlc)],
 );
 
-/** First answers of idempotent requests. `id` rises in the order of the log, and only the oldest rows are removed. */
+/** First results of idempotent requests. `id` rises in the order of the log, and only the oldest rows are removed. */
 export const idempotency = sqliteTable(
   'idempotency',
   {

@@ -16,7 +16,7 @@ function filled(path: string): Harness {
   return h;
 }
 
-/** Changes one byte inside the `nth` place where the text stands. */
+/** Changes one byte in the `nth` occurrence of the text. */
 function damage(path: string, text: string, nth = 0): void {
   const bytes = readFileSync(path);
   let at = bytes.indexOf(text);
@@ -102,7 +102,7 @@ describe('damage', () => {
         () => verifySnapshot(path),
       ];
       for (const read of reads) expect(read).toThrow(StateCorruptionError);
-      // The rest of the state still answers, and the reader is not stuck in a transaction.
+      // The rest of the state is still readable, and the reader is not stuck in a transaction.
       expect(reader.read({ type: 'entry', namespace: 'a', key: 'k8' }).data?.value).toContain(`${SECRET}-8-`);
       reader.close();
       const h = new Harness(SqliteStateMachine.open(path));

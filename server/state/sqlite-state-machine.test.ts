@@ -46,7 +46,7 @@ describe('applying', () => {
     });
   });
 
-  test('says when something other than an entry may have changed last', () => {
+  test('reports when something other than an entry may have changed last', () => {
     const h = new Harness();
     const after = (body: CommandBody): number => {
       h.run(body);
@@ -88,7 +88,7 @@ describe('applying', () => {
     expect(() => other.run({ type: 'raise-level', level: COMMAND_LEVEL_MAX + 1 })).toThrow(UnknownCommandError);
   });
 
-  test('does not open a state of a later level: a program that went back would not understand the next command', () => {
+  test('does not open a state of a later level: a downgraded program would not understand the next command', () => {
     inTempDir((dir) => {
       const path = join(dir, 'state.db');
       SqliteStateMachine.open(path, { create: GENESIS }).close();
@@ -119,7 +119,7 @@ describe('applying', () => {
     expect(() => unstamped.apply(unstamped.log.raw(data))).toThrow(/without a stamp/);
   });
 
-  test('answers an empty list for no entries', () => {
+  test('returns an empty list for no entries', () => {
     const h = new Harness();
     expect(h.machine.apply([])).toEqual([]);
     expect(h.machine.applied()).toEqual({ term: 0, index: 0 });
@@ -141,7 +141,7 @@ describe('applying', () => {
   });
 });
 
-describe('entries that are no commands', () => {
+describe('entries that are not commands', () => {
   test('advance the applied position and the terms table', () => {
     const h = new Harness();
     h.log.term = 2;
@@ -160,7 +160,7 @@ describe('entries that are no commands', () => {
     expect(h.machine.lastStamp()).toEqual({ ms: START_MS + 1, counter: 0, node: 'n1' });
   });
 
-  test('keep configuration and members, and tell who came and went under the last stamp', () => {
+  test('store configuration and members, and audit who joined and left under the last stamp', () => {
     const h = new Harness();
     h.run(write('a', [put('k', '1')]));
     const joined = { ...CONF_STATE, learners: ['n2@i1'] };
@@ -183,7 +183,7 @@ describe('entries that are no commands', () => {
     expect(clocks).toEqual(clocks.toSorted().toReversed());
   });
 
-  test('of configuration are told by the main group alone, which the others follow', () => {
+  test('of configuration are audited by the default group alone, which the others follow', () => {
     const h = new Harness(SqliteStateMachine.open(':memory:', { create: { ...GENESIS, identity: { ...GENESIS.identity, group: 'g1' } } }));
     h.apply(h.log.confChange({ ...CONF_STATE, learners: ['n2@i1'] }, [member('n2'), member('n1')]));
     expect(h.machine.members()).toEqual([member('n1'), member('n2')]);
@@ -218,7 +218,7 @@ describe('stamps', () => {
 });
 
 describe('the level', () => {
-  test('rises by a command, never falls, and is told once', () => {
+  test('rises by a command, never falls, and is audited once', () => {
     const h = new Harness(SqliteStateMachine.open(':memory:', { create: { ...GENESIS, level: 0 } }));
     h.run({ type: 'raise-level', level: 1 });
     h.run({ type: 'raise-level', level: 0 });
@@ -289,7 +289,7 @@ describe('opening', () => {
     });
   });
 
-  test('loses whole batches only, effects and applied position alike, wherever the write-ahead log is cut', () => {
+  test('loses whole batches only, effects and applied position alike, wherever the write-ahead log is truncated', () => {
     inTempDir((dir) => {
       const path = join(dir, 'state.db');
       const h = new Harness(SqliteStateMachine.open(path, { create: GENESIS }));
@@ -325,7 +325,7 @@ describe('opening', () => {
 });
 
 describe('checkpoints', () => {
-  test('say what is durable, and empty the write-ahead log in effect', () => {
+  test('report what is durable, and empty the write-ahead log in effect', () => {
     inTempDir((dir) => {
       const h = new Harness(SqliteStateMachine.open(join(dir, 'state.db'), { create: GENESIS }));
       h.run(write('a', [put('k', 'v'.repeat(10_000))]));

@@ -2,7 +2,7 @@
  * The replicated state machine of one group on SQLite. The consensus thread is its only writer.
  *
  * Each `apply` commits its effects and the applied position in one transaction (rule D13). That needs no fsync, because the log can repeat
- * it. `checkpoint` makes everything applied so far durable and returns its index. The log may only be cut up to there (R13).
+ * it. `checkpoint` makes everything applied so far durable and returns its index. The log may only be compacted up to there (R13).
  */
 import type { Statement } from 'better-sqlite3';
 import type { LogPosition } from '../../lib/contract/model.ts';
@@ -41,7 +41,7 @@ export interface OpenOptions {
   readonly create?: Genesis | undefined;
   /** Whether SQLite checks the whole file for damage before it is used. Takes time in proportion to its size. */
   readonly quickCheck?: boolean | undefined;
-  /** Most entries that the deletion of a namespace ends in one step. For tests. */
+  /** Most entries that the deletion of a namespace deletes in one step. For tests. */
   readonly endedAtOnceMax?: number | undefined;
 }
 
@@ -174,7 +174,7 @@ export class SqliteStateMachine implements StateMachine {
    * stops the replica.
    *
    * @throws UnknownCommandError or MalformedCommandError for a command that must not be skipped
-   * @throws StateCorruptionError, StateWriteError for faults of the disk
+   * @throws StateCorruptionError, StateWriteError for disk errors
    * @throws InvariantError for entries out of order
    */
   apply(inputs: readonly ApplyInput[]): readonly Applied[] {
@@ -269,7 +269,7 @@ export class SqliteStateMachine implements StateMachine {
   /**
    * Checks the structure of the whole file.
    *
-   * @throws StateCorruptionError with the first fault
+   * @throws StateCorruptionError with the first problem found
    */
   quickCheck(): void {
     withNamedErrors('read', () => checkStructure(this.#connection));

@@ -25,7 +25,7 @@ const EVERY_QUERY: readonly Query[] = [
 ];
 
 describe('every read', () => {
-  test('says the applied position of the very state it was answered from', () => {
+  test('returns the applied position of the state that it read', () => {
     inTempDir((dir) => {
       const path = join(dir, 'state.db');
       const h = new Harness(SqliteStateMachine.open(path, { create: GENESIS }));
@@ -43,7 +43,7 @@ describe('every read', () => {
     });
   });
 
-  test('of a type tells that of a live entry', () => {
+  test('of a type returns that of a live entry', () => {
     const h = new Harness();
     h.run(write('a', [put('k', '1', { type: 'number' })]));
     expect(h.ask('entryType', { namespace: 'a', key: 'k' })).toBe('number');

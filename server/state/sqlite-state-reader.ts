@@ -1,6 +1,6 @@
 /**
- * Answers queries on a group's state. Every read is one transaction that also returns the applied position. Only that position is checked
- * and reported, never one that was read earlier or later. Values leave a reader decrypted, so nothing above it sees an envelope.
+ * Runs queries on a group's state. Every read is one transaction that also returns the applied position. Only that position is checked and
+ * reported, never one that was read earlier or later. Values leave a reader decrypted, so nothing above it sees an envelope.
  */
 import type { Statement } from 'better-sqlite3';
 import type { LogPosition } from '../../lib/contract/model.ts';

@@ -87,8 +87,8 @@ export interface Command {
    */
   readonly idempotency: { readonly scope: string; readonly request: string } | null;
   /**
-   * Epoch of the rules by which the proposer judged the command; 0 by default, and below level 3. A group that was told a later one refuses
-   * the command.
+   * Rules epoch under which the proposer validated the command; 0 by default, and below level 3. A group that has received a later one
+   * refuses the command.
    */
   readonly epoch?: number | undefined;
   readonly body: CommandBody;
@@ -112,8 +112,8 @@ export type CommandResult =
   | { readonly kind: 'done'; readonly more?: boolean | undefined }
   | { readonly kind: 'refused'; readonly code: 'idempotency-key-reused' }
   /**
-   * The command was judged by rules that have changed. The caller does not get this answer: the proposer waits until it has applied
-   * `default` up to `epoch`, then judges and proposes again.
+   * The command was validated under rules that have changed. The caller does not get this result: the proposer waits until it has applied
+   * `default` up to `epoch`, then validates and proposes again.
    */
   | { readonly kind: 'refused'; readonly code: 'rules-changed'; readonly epoch: number }
   | {
@@ -143,9 +143,9 @@ export interface Applied {
   /** Result of the command. For a repeated idempotent request, that of the first time. */
   readonly result: CommandResult | null;
   readonly replayed: boolean;
-  /** Position of the command that `result` belongs to. It equals `position` unless the answer was repeated. */
+  /** Position of the command that `result` belongs to. It equals `position` unless the result was replayed. */
   readonly resultPosition: LogPosition;
-  /** Group in whose log `resultPosition` is, if the request was answered before the namespace came here. */
+  /** Group in whose log `resultPosition` is, if the request was applied before the namespace came here. */
   readonly resultGroup?: string | undefined;
   /** Request hash of the first time, if either hash is encrypted. The replay holds only if the proposer finds both equal. */
   readonly firstRequest?: string | undefined;
@@ -198,7 +198,7 @@ export interface StateMachine {
    * people, rules, routes. At least the index at which the state was opened.
    */
   commonIndex(): number;
-  /** Terms of the applied entries, ascending, as far back as they are kept. */
+  /** Terms of the applied entries, ascending, as far back as they are retained. */
   terms(): readonly TermRow[];
   confState(): ConfState;
   members(): readonly MemberInfo[];
@@ -239,8 +239,9 @@ export interface StateMachine {
 // ---------------------------------------------------------------- queries
 
 /**
- * Queries as data, with the types of their answers. `rowsMax` limits every list, and `after` is the position of the last row on the
- * previous page. A list reads one state: later pages pass `asOf`, and rows that have changed since are answered from revisions.
+ * Queries as data, with the types of their parameters (`q`) and results (`a`). `rowsMax` limits every list, and `after` is the position of
+ * the last row on the previous page. A list reads one state: later pages pass `asOf`, and rows that have changed since are read from
+ * revisions.
  */
 export interface Queries
   extends
@@ -268,7 +269,7 @@ export interface Queries
    */
   audit: {
     readonly q: {
-      /** Retired group whose events are wanted; by default the group's own. `asOf` then belongs to that group's log. */
+      /** Retired group whose events to read; by default the group's own. `asOf` then belongs to that group's log. */
       readonly of?: string | undefined;
       readonly scope: Scope;
       readonly namespace: string | null;
@@ -294,7 +295,7 @@ export interface Queries
   /** Commands after `afterIndex`, in the order of the log. `compacted`: the history no longer reaches back to it. */
   changes: {
     readonly q: {
-      /** Retired group whose changes are wanted, as in `audit`. They end at its last position. */
+      /** Retired group whose changes to read, as in `audit`. They end at its last position. */
       readonly of?: string | undefined;
       readonly afterIndex: number;
       readonly namespacePrefix: string | null;
@@ -334,11 +335,11 @@ export type QueryName = keyof Queries;
 export type Query<N extends QueryName = QueryName> = { readonly [K in N]: { readonly type: K } & Queries[K]['q'] }[N];
 export type AnswerOf<N extends QueryName> = Queries[N]['a'];
 
-/** Answer to a query, with the position of the state that it was read from. Both come from one transaction. */
+/** Result of a query, with the position of the state that it was read from. Both come from one transaction. */
 export interface ReadAnswer<N extends QueryName> {
   readonly applied: LogPosition;
   readonly data: AnswerOf<N>;
-  /** Whether the group does not keep the namespace of the query. `data` then means nothing, and the query has to be routed again. */
+  /** Whether the group does not own the namespace of the query. `data` then means nothing, and the query has to be routed again. */
   readonly moved?: boolean | undefined;
   /**
    * Index at which the group's set of namespaces last changed, in the state that was read; absent or 0 if it never did. Equal indexes of a
@@ -363,7 +364,7 @@ export interface StateReader {
   termAt(index: number): number | 'below-floor' | 'not-applied';
   /** Indexes up to `rows` more rows of each kind, if there is an index beside the state, and begins no other row once `isOver` says so. */
   advanceIndex?(rows: number, isOver: () => boolean): IndexProgress;
-  /** Called instead while the disk is short. Removes the index if it keeps the space of values that are gone. */
+  /** Called instead while disk space is low. Removes the index if deleted values still take space in it. */
   pauseIndex?(): void;
   close(): void;
 }

@@ -16,7 +16,7 @@ const LINES_MEDIAN_MAX = 150;
 const tree = readTree();
 const subject = subjectOf(tree);
 
-describe('what was looked at', () => {
+describe('the checked set of files', () => {
   test('is every code file that git knows of', () => {
     const seen = [...subject.graph.files.keys()].toSorted();
     expect(seen.length).toBeGreaterThan(50);
@@ -33,7 +33,7 @@ describe('what was looked at', () => {
 });
 
 describe('the tree', () => {
-  test.each([...IMPORT_RULES, ...FEATURE_RULES, ...CODE_RULES, ...TEXT_RULES])('keeps the rule $name', (rule) => {
+  test.each([...IMPORT_RULES, ...FEATURE_RULES, ...CODE_RULES, ...TEXT_RULES])('follows the rule $name', (rule) => {
     expect(report(rule, subject)).toEqual([]);
   });
 

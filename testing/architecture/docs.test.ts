@@ -73,7 +73,7 @@ function declaredIn(folder: string, pattern: RegExp): string[] {
 }
 
 describe('documents', () => {
-  test('link to what is there, down to the heading', () => {
+  test('link to files and headings that exist', () => {
     const broken = documents.flatMap(([from, text]) =>
       [...prose(text)].flatMap((line) =>
         [...line.matchAll(/\]\(([^)\s]+)\)/g)].flatMap(([, target = '']) => brokenLink(from, target) ?? []),
@@ -83,7 +83,7 @@ describe('documents', () => {
     expect(documents.length).toBeGreaterThan(20);
   });
 
-  test('name files and folders that are there', () => {
+  test('name files and folders that exist', () => {
     const missing = documents.flatMap(([from, text]) =>
       [...prose(text)].flatMap((line) =>
         [...line.matchAll(/`([^`\s]+)`/g)].flatMap(([, path = '']) =>
@@ -101,14 +101,14 @@ describe('documents', () => {
     expect(named.length).toBeGreaterThan(100);
   });
 
-  test('name tests that are there, word for word', () => {
+  test('name tests that exist, word for word', () => {
     const named = documents.flatMap(([from, text]) => [...prose(text)].flatMap((line) => [...testsNamed(from, line)]));
     const absent = named.filter(({ file, name }) => !textOf(file).includes(name));
     expect(absent).toEqual([]);
     expect(named.length).toBeGreaterThan(10);
   });
 
-  test('tell of every metric, in docs/operating/monitoring.md, and of no other', () => {
+  test('list exactly the existing metrics in docs/operating/monitoring.md', () => {
     const sources = [
       'server/node/metrics.ts',
       'server/replica/cluster/metrics.ts',
@@ -123,7 +123,7 @@ describe('documents', () => {
     expect(new Set(told)).toEqual(new Set(exported));
   });
 
-  test('tell of every metric of an external log, and of no other', () => {
+  test('list exactly the existing metrics of an external log', () => {
     const exported = [...textOf('server/external-log/log-status.ts').matchAll(/'(confman_shared_log_[a-z_]+)'/g)].map(([, name]) => name);
     const told = [...textOf('docs/operating/external-log.md').matchAll(/`(confman_shared_log_[a-z_]+)`/g)].map(([, name]) => name);
     expect(exported.length).toBeGreaterThan(5);

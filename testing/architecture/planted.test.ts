@@ -52,7 +52,7 @@ const UPWARDS: readonly (readonly [string, ...string[]])[] = [
   ['server/cli/help/a.ts', 'server/cli/program.ts', 'server/cli/commands/audit/a.ts'],
 ];
 
-/** Violations by rule. Each has the place that the rule must report, and the files of a made-up tree. */
+/** Violations by rule. Each has the location that the rule must report, and the files of a made-up tree. */
 const PLANTED: Record<string, readonly (readonly [where: string, files: Record<string, string>])[]> = {
   'imports-run-one-way': [
     ['server/raft/raft.ts:1', { ...LOG, 'server/raft/raft.ts': "import { x } from '../log/log.ts';\n" }],
@@ -228,7 +228,7 @@ const INNOCENT: Record<string, Record<string, string>> = {
   'lib-runs-anywhere': { 'lib/client/node/file.ts': "import { readFileSync } from 'node:fs';\n" },
 };
 
-describe('a planted breach', () => {
+describe('a planted violation', () => {
   const cases = Object.entries(PLANTED).flatMap(([name, plants]) => plants.map(([where, files]) => ({ name, where, files })));
   test.each(cases)('of $name is found at $where', ({ name, where, files }) => {
     expect(breaches(name, files)).toContain(where);
@@ -253,8 +253,8 @@ describe('a planted breach', () => {
   });
 });
 
-describe('what only looks like a breach', () => {
-  test.each(Object.entries(INNOCENT))('of %s is let through', (name, files) => {
+describe('code that only resembles a violation', () => {
+  test.each(Object.entries(INNOCENT))('of %s is allowed', (name, files) => {
     expect(breaches(name, files)).toEqual([]);
   });
 });

@@ -25,7 +25,7 @@ export interface Rule {
   readonly check: (subject: Subject) => Iterable<Violation>;
 }
 
-/** Returns one line for each violation, in a form from which editors can open the place. */
+/** Returns one line for each violation, in a form from which editors can open the location. */
 export function report(rule: Rule, subject: Subject): string[] {
   return Array.from(rule.check(subject), ({ path, line, what }) => `${path}:${line} ${what} [${rule.name}] ${rule.instead}`.trimEnd());
 }

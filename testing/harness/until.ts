@@ -1,8 +1,8 @@
 /** Waits for conditions. */
 
-/** Shortest and longest time between two looks. */
+/** Shortest and longest time between two polls. */
 const LOOK_MS = { min: 25, max: 250 } as const;
-/** Time until the next look, as a part of the time waited so far. Looks cost the nodes work, and a long wait ends little later by fewer. */
+/** Time until the next poll, as a fraction of the time waited so far. Polls load the nodes, and fewer barely prolong a long wait. */
 const LOOK_PART = 0.1;
 /** Maximum waiting time. It is so long that only a condition that never comes true reaches it, even on a busy machine. */
 const WAIT_MS_MAX = 150_000;

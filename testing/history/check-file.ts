@@ -20,7 +20,7 @@ const CHECKS: Readonly<Record<ModelName, (text: string, limits: SearchLimits) =>
   session: (text) => reportSessions(checkSessions(readRecordLines(text))),
 };
 
-/** Judges the text of one history file. */
+/** Checks the text of one history file. */
 export function checkText(model: ModelName, text: string, limits: SearchLimits): Report {
   try {
     return CHECKS[model](text, limits);

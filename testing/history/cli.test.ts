@@ -95,7 +95,7 @@ function run(model: string, files: readonly (File | 'missing.log')[], ...options
 }
 
 describe('check:history', () => {
-  test('says of each file on one line what it is', () => {
+  test('prints one line with the verdict on each file', () => {
     expect(run('register-cas', ['good.log', 'late-read.log'])).toEqual({
       status: 0,
       out: 'good.log: linearizable (3 operations, 1 key)\nlate-read.log: linearizable (1 operation, 1 key)\n',
@@ -106,11 +106,11 @@ describe('check:history', () => {
     );
   });
 
-  test('reads a log whose columns somebody has set with spaces, under Windows', () => {
+  test('reads a log with space-aligned columns and Windows line endings', () => {
     expect(run('register-cas', ['spaces.log']).out).toBe('spaces.log: linearizable (3 operations, 1 key)\n');
   });
 
-  test('shows the longest linearizable prefix and the answer that does not fit', () => {
+  test('shows the longest linearizable prefix and the response that does not fit', () => {
     const { status, out, error } = run('kv-append', ['bad.txt']);
     expect(status).toBe(1);
     expect(out).toBe('bad.txt: not linearizable: key "a", answer at line 4 fits no order\n');
@@ -120,7 +120,7 @@ describe('check:history', () => {
     expect(error).toContain('  line 3 to 4, process 0: get: ""\n');
   });
 
-  test('ends with the worst of all files', () => {
+  test('exits with the worst status of all files', () => {
     expect(run('register-cas', ['bad.log', 'good.log']).status).toBe(1);
     expect(run('register-cas', ['empty.log', 'bad.log', 'good.log']).status).toBe(2);
     expect(run('register-cas', ['good.log'], '--steps-max', '1')).toEqual({
@@ -164,7 +164,7 @@ describe('check:history', () => {
     expect(error).toBe(out);
   });
 
-  test('judges histories of Confman by either promise', () => {
+  test('checks Confman histories for linearizability or for session guarantees', () => {
     expect(run('key-value', ['good.jsonl']).status).toBe(0);
     expect(run('session', ['good.jsonl']).out).toBe('good.jsonl: sessions honoured (2 operations, 1 session)\n');
     expect(run('key-value', ['bad.jsonl']).out).toBe('bad.jsonl: not linearizable: key "a", answer at time 4 fits no order\n');
@@ -188,7 +188,7 @@ describe('check:history', () => {
     expect(error).toContain('usage: npm run check:history');
   });
 
-  test('ends as a process with the status of the verdict', async () => {
+  test('exits the process with the status of the verdict', async () => {
     const tsx = join(ROOT, 'node_modules', 'tsx', 'dist', 'cli.mjs');
     const main = join(ROOT, 'testing', 'history', 'main.ts');
     const command = [tsx, main, '--model', 'register-cas', join(directory, 'good.log'), join(directory, 'bad.log')];

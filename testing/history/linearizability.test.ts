@@ -64,7 +64,7 @@ describe('a register', () => {
     expect(register([1, 2, write(1), done], [3, 4, cas(1, 3), { kind: 'failed' }]).kind).toBe('violation');
   });
 
-  test('lets a write without answer happen late or never, but not early and not twice', () => {
+  test('lets a write without a response happen late or never, but not early and not twice', () => {
     const open = [3, null, write(2), null] as const;
     const first = [1, 2, write(1), done] as const;
     expect(register(first, open, [50, 51, read, value(1)], [60, 61, read, value(2)]).kind).toBe('linearizable');
@@ -73,7 +73,7 @@ describe('a register', () => {
     expect(register(open, [4, 5, read, value(2)], [6, 7, write(1), done], [8, 9, read, value(2)]).kind).toBe('violation');
   });
 
-  test('learns nothing from a read without answer', () => {
+  test('learns nothing from a read without a response', () => {
     expect(register([1, 2, write(1), done], [3, null, read, null], [4, 5, read, value(1)]).kind).toBe('linearizable');
   });
 
@@ -83,7 +83,7 @@ describe('a register', () => {
     );
   });
 
-  test('finds the one of two writes without answer that may be spent early', () => {
+  test('finds the one of two writes without a response that may be spent early', () => {
     const rows = [
       [1, 2, write(0), done],
       [3, null, write(1), null],
@@ -96,12 +96,12 @@ describe('a register', () => {
     expect(register(...rows, [8, 9, read, value(2)], [10, 11, read, value(1)]).kind).toBe('violation');
   });
 
-  test('counts an answer at the moment of a call as concurrent', () => {
+  test('counts a response at the moment of a call as concurrent', () => {
     expect(register([1, 2, write(1), done], [2, 3, read, value(null)]).kind).toBe('linearizable');
     expect(register([1, 2, write(1), done], [2.5, 3, read, value(null)]).kind).toBe('violation');
   });
 
-  test('refuses times that cannot be', () => {
+  test('refuses impossible times', () => {
     expect(() => register([3, 2, write(1), done])).toThrow(InvariantError);
     expect(() => register([3, null, write(1), done])).toThrow(InvariantError);
   });
@@ -130,7 +130,7 @@ describe('keys with append', () => {
     expect(judge(...puts, [1, 1, get('a'), text('b')]).kind).toBe('violation');
   });
 
-  test('are judged each alone', () => {
+  test('are checked independently', () => {
     const verdict = judge(
       [1, 2, append('a', 'x'), done],
       [3, 4, append('b', 'y'), done],
@@ -188,7 +188,7 @@ describe('keys with versions', () => {
     expect(judge([1, 2, put('a'), written(5)], second, third).kind).toBe('violation');
   });
 
-  test('settle the version of a write without answer by the first read of it', () => {
+  test('settle the version of a write without a response by the first read of it', () => {
     const start = [
       [1, 2, put('a'), written(5)],
       [3, null, put('b'), null],
@@ -199,7 +199,7 @@ describe('keys with versions', () => {
     expect(judge(...start, [5, 6, get, found('b', 8)], [7, 8, put('c'), written(9)], [9, 10, get, found('b', 10)]).kind).toBe('violation');
   });
 
-  test('remember of an unknown version what a refusal told about it', () => {
+  test('remember what a refusal revealed about an unknown version', () => {
     const start = [
       [1, 2, put('a'), written(5)],
       [3, null, put('b'), null],
@@ -236,7 +236,7 @@ describe('the bounds', () => {
     expect(verdict).toMatchObject({ kind: 'violation', key: 'easy' });
   });
 
-  test('are not met by long histories with many writes without answer', () => {
+  test('are not met by long histories with many writes without a response', () => {
     const rows: [number, number | null, RegisterInput, RegisterOutput | null][] = [];
     for (let at = 0; at < 2000; at++) {
       rows.push([at * 10, at % 5 === 0 ? null : at * 10 + 5, write(at), at % 5 === 0 ? null : done]);

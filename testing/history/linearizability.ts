@@ -1,17 +1,17 @@
-/** Judges a whole history, each key separately. For a key that fails, returns the evidence. */
+/** Checks a whole history, each key separately. For a key that fails, returns the evidence. */
 import { assert, must } from '../../lib/kernel/assert.ts';
 import { groupBy } from '../../lib/kernel/group-by.ts';
 import { DEFAULT_LIMITS, type Model, type Operation, type SearchLimits, type Verdict, type Violation } from './operation.ts';
 import { searchOrder } from './search.ts';
 
 /**
- * Checks whether a history is linearizable (Herlihy and Wing 1990): some order of the operations explains every answer, and each operation
- * takes effect at one moment between its call and its answer. Operations without an answer may take effect at any time after their call, or
- * never.
+ * Checks whether a history is linearizable (Herlihy and Wing 1990): some order of the operations explains every response, and each
+ * operation takes effect at one moment between its call and its response. Operations without a response may take effect at any time after
+ * their call, or never.
  *
  * A violation on one key is reported even if another key could not be decided.
  *
- * @throws InvariantError if an operation has an answer before its call, or an answer without a time
+ * @throws InvariantError if an operation has a response before its call, or a response without a time
  */
 export function checkLinearizable<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -37,8 +37,8 @@ function assertWellFormed(operation: Operation<unknown, unknown>): void {
 }
 
 /**
- * Returns the history as it was known at `time`, without later calls and answers. If a history is linearizable, so is every part that is
- * cut in this way. Therefore the first answer that breaks it can be found by halving.
+ * Returns the history as it was known at `time`, without later calls and responses. If a history is linearizable, so is every such prefix.
+ * Therefore the first response that breaks it can be found by binary search.
  */
 function knownAt<Input, Output>(operations: readonly Operation<Input, Output>[], time: number): readonly Operation<Input, Output>[] {
   return operations

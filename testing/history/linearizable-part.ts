@@ -5,7 +5,7 @@ import { elementFor, groupOf, positionOf, type RecordedOperation, type RecordedW
 
 /**
  * Returns the operations of a recorded history that have to be linearizable: all writes, and the reads in mode `linearizable`. The session
- * checker judges all other reads.
+ * checker covers all other reads.
  */
 export function linearizablePart(history: readonly RecordedOperation[]): readonly Operation<KeyValueInput, KeyValueOutput>[] {
   return history

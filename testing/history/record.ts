@@ -18,7 +18,7 @@ const Text = z.string().min(1);
 // Checking stops at an invalid token, so that the later rules only get valid ones.
 const TokenText = z.string().refine(isToken, { error: 'expected a version token, for example 5:42', abort: true });
 
-/** Fields of every answer: time and token. For a write, the token is the version of that write; otherwise, it is the applied version. */
+/** Fields of every response: time and token. For a write, the token is the version of that write; otherwise, it is the applied version. */
 const answered = { at: z.number(), token: TokenText };
 const Written = z.strictObject({ outcome: z.literal('written'), ...answered });
 /** The precondition did not hold (412). */
@@ -28,9 +28,9 @@ const Absent = z.strictObject({ outcome: z.literal('absent'), ...answered });
 const Found = z.strictObject({ outcome: z.literal('found'), value: z.string(), version: TokenText, ...answered });
 
 const request = {
-  /** Name of the session: one client that sends the tokens from earlier answers with its requests. */
+  /** Name of the session: one client that sends the tokens from earlier responses with its requests. */
   session: Text,
-  /** Node that was asked. */
+  /** Node that received the request. */
   node: Text,
   /** Raft group of the key; `default` if absent. */
   group: Text.optional(),
@@ -42,7 +42,7 @@ const conditional = { ...request, ifMatch: TokenText.optional(), ifNoneMatch: z.
 const Put = z.strictObject({
   op: z.literal('put'),
   value: z.string(),
-  /** Answer to a write; null if nobody knows whether it took effect. */
+  /** Response to a write; null if nobody knows whether it took effect. */
   answer: z.discriminatedUnion('outcome', [Written, Conflict]).nullable(),
   ...conditional,
 });
@@ -53,7 +53,7 @@ const Delete = z.strictObject({
 });
 const Read = z.strictObject({
   op: z.literal('read'),
-  /** Mode in which the read was carried out, according to the answer; without an answer, the requested mode. */
+  /** Mode in which the read was carried out, according to the response; without a response, the requested mode. */
   mode: z.enum(['eventual', 'read-your-writes', 'linearizable']),
   minVersion: TokenText.optional(),
   answer: z.discriminatedUnion('outcome', [Found, Absent]).nullable(),

@@ -9,13 +9,13 @@ import { searchOrder } from './search.ts';
 import { faultOfOrder, isLinearizableByTrying } from './testing/brute-force.ts';
 import { keyValueHistories, registerHistories, registerInputs } from './testing/concurrent-histories.ts';
 
-/** Judges a history with the search and by brute force, and returns the verdict. Also checks the evidence. */
+/** Checks a history with the search and by brute force, and returns the verdict. Also checks the evidence. */
 function judgeTwice<State, Input, Output>(model: Model<State, Input, Output>, history: readonly Operation<Input, Output>[]): boolean {
   const verdict = checkLinearizable(model, history);
   const expected = isLinearizableByTrying(model, history);
   expect(verdict.kind).toBe(expected ? 'linearizable' : 'violation');
   if (verdict.kind === 'violation') {
-    // The culprit is the first answer that breaks the history, so the operations known before it must be linearizable without it.
+    // The culprit is the first response that breaks the history, so the operations known before it must be linearizable without it.
     const before = history
       .filter(({ call }) => call < verdict.culprit.return!)
       .map((known) => (known.return !== null && known.return < verdict.culprit.return! ? known : { ...known, return: null, output: null }));
@@ -29,7 +29,7 @@ function judgeTwice<State, Input, Output>(model: Model<State, Input, Output>, hi
   return expected;
 }
 
-/** Replaces the answer of one random operation. */
+/** Replaces the response of one random operation. */
 function withAnotherAnswer<Input, Output>(
   history: readonly Operation<Input, Output>[],
   lot: number,
@@ -115,7 +115,7 @@ describe('the search agrees with the definition', () => {
     expect(caught).toBeGreaterThan(50);
   });
 
-  test('when one answer of a short history of a register is changed', () => {
+  test('when one response of a short history of a register is changed', () => {
     const seen = { true: 0, false: 0 };
     fc.assert(
       fc.property(registerHistories(20), lots, registerOutputs, (history, lot, output) => {
@@ -157,7 +157,7 @@ describe('the search agrees with the definition', () => {
     );
   });
 
-  test('when one answer of a short history of such a key is changed', () => {
+  test('when one response of a short history of such a key is changed', () => {
     const seen = { true: 0, false: 0 };
     fc.assert(
       fc.property(keyValueHistories(18), lots, keyValueOutputs, (history, lot, output) => {

@@ -2,12 +2,13 @@
  * Searches for an order that explains the operations on one key. It enumerates the orders as Wing and Gong do, and uses Lowe's memory of
  * configurations that led nowhere. A configuration consists of the operations that have taken effect, and the state.
  *
- * Operations without an answer may each take effect at any later time, or never, so the number of orders explodes. Three rules reduce it.
+ * Operations without a response may each take effect at any later time, or never, so the number of orders explodes. Three rules reduce it.
  * They only leave out orders for which there is another one that is as good (README, "Why nothing is missed"):
  *
  * 1. If an observation is possible now and tells nothing new, it takes effect now, and nothing else is tried.
- * 2. An operation without an answer takes effect only if the next operation would be impossible without it, or would lead to another state.
- * 3. Of several equal requests without an answer, the one that was called first takes effect first.
+ * 2. An operation without a response takes effect only if the next operation would be impossible without it, or would lead to another
+ * state.
+ * 3. Of several equal requests without a response, the one that was called first takes effect first.
  */
 import { must } from '../../lib/kernel/assert.ts';
 import { groupBy } from '../../lib/kernel/group-by.ts';
@@ -44,7 +45,7 @@ class OutOfBounds extends Error {
   }
 }
 
-/** Searches for an order of the operations on one key that explains every answer. */
+/** Searches for an order of the operations on one key that explains every response. */
 export function searchOrder<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
@@ -61,13 +62,13 @@ export function searchOrder<State, Input, Output>(
 class Search<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #limits: SearchLimits;
-  /** Answered operations, in the order of their calls. `#open` has the others, in the same order. */
+  /** Completed operations, in the order of their calls. `#open` has the others, in the same order. */
   readonly #answered: readonly Operation<Input, Output>[];
   readonly #open: readonly Operation<Input, Output>[];
   /** Indexes into `#open`, in one list for each distinct request. */
   readonly #alike: readonly (readonly number[])[];
   /**
-   * Those lists of `#alike` whose requests may be needed directly after another operation without an answer. Requests that overwrite
+   * Those lists of `#alike` whose requests may be needed directly after another operation without a response. Requests that overwrite
    * everything are not, because they would undo its effect.
    */
   readonly #alikeAndDependent: readonly (readonly number[])[];
@@ -128,12 +129,12 @@ class Search<State, Input, Output> {
   }
 
   /**
-   * Returns the moves that are possible next: first answered operations, the most urgent one first, and then those without an answer.
+   * Returns the moves that are possible next: first completed operations, the most urgent one first, and then those without a response.
    *
-   * @param without the state before the last operation if that had no answer, for the comparison in rule 2; otherwise null
+   * @param without the state before the last operation if that had no response, for the comparison in rule 2; otherwise null
    */
   #movesFrom(state: number, without: number | null): readonly Move[] {
-    // An operation cannot take effect after an answer that came before its call.
+    // An operation cannot take effect after a response that came before its call.
     let firstReturn = Infinity;
     const moves: Move[] = [];
     for (let at = this.#answeredDone.lowestAbsent; at < this.#answered.length; at++) {

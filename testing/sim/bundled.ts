@@ -9,7 +9,7 @@ import { pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'esbuild';
 
 export const ROOT = join(import.meta.dirname, '../..');
-/** Where modules of the checkout are found from, and nothing is kept. */
+/** Temporary folder for bundles. It is inside the checkout, so that they can resolve its packages. */
 const CACHE = join(ROOT, 'node_modules/.cache/confman-sim');
 
 /** What is loaded already, by its entry. Node compiles and optimises it once for all test files of a process. */

@@ -1,6 +1,6 @@
 /**
- * A client of the simulated cluster: one operation at a time, against any node, with a token that it carries along and keys
- * with which it repeats what it does not know the fate of. Judges every answer it gets.
+ * A client of the simulated cluster: one operation at a time, against any node. It carries a version token, retries writes of unknown
+ * outcome with their idempotency keys, and checks every response.
  */
 import type { LogPosition } from '../../lib/contract/model.ts';
 import { assert } from '../../lib/kernel/assert.ts';
@@ -18,11 +18,11 @@ import type { SimNode } from './sim-node.ts';
 
 /** What clients know of each other, and of what they were promised. */
 export class Ledger {
-  /** Highest index that any client was told of. */
+  /** Highest index acknowledged to any client. */
   acknowledged = 0;
   /** Every acknowledged write: scope to position. */
   readonly acks = new Map<string, LogPosition>();
-  /** Every attempt of these was certainly refused. */
+  /** Scopes of the writes of which every attempt was certainly refused. */
   readonly never = new Set<string>();
   readonly counts = {
     writes: 0,
@@ -37,13 +37,13 @@ export class Ledger {
   };
 }
 
-/** What a client does, how often, and how long it waits for an answer. */
+/** What a client does, how often, and how long it waits for a response. */
 export interface ClientStyle {
   /** Part of the operations that are writes, and reads with a token; the rest are linearizable reads. */
   readonly writes: number;
   readonly tokenReads: number;
   readonly patienceMs: number;
-  /** At most, between an answer and the next question. */
+  /** Longest pause between a response and the next request. */
   readonly thinkMs: number;
 }
 
@@ -166,7 +166,7 @@ export class Client {
     const cancel = scheduler.after(this.#context.style.patienceMs, null, () => end(null));
     ledger.counts.writes += 1;
     const host = node.node;
-    // A stopped process takes nothing in until it goes on.
+    // A paused process handles no input until it resumes.
     const deadlineMs = 0.8 * this.#context.style.patienceMs;
     node.run(() =>
       host.propose(this.#context.group, {
@@ -195,7 +195,7 @@ export class Client {
     }
   }
 
-  /** Repeats with the same key, at whatever node, or leaves it at that. */
+  /** Retries with the same idempotency key on any node, or gives up. */
   #again(write: Write): void {
     const { scheduler, random, ledger, active } = this.#context;
     if (write.tries < TRIES_MAX && active() && random.chance(0.85)) {
@@ -243,7 +243,7 @@ export class Client {
     });
   }
 
-  /** Must reflect everything that anybody was told, or could see, before it was asked for. */
+  /** Must reflect everything that was acknowledged or visible before the read began. */
   #linearizableRead(node: SimNode): void {
     const { history, ledger, scheduler } = this.#context;
     const floor = Math.max(ledger.acknowledged, history.last);
@@ -301,7 +301,7 @@ export class Client {
     if (!look()) onPublished(node, look);
   }
 
-  /** Reads one key of a replica's state, and judges what it says. */
+  /** Reads one key of a replica's state, and checks the result. */
   #look(node: SimNode, machine: SimMachine, token: LogPosition, atLeast: number): void {
     const { random, history, trace } = this.#context;
     const key = random.pick(KEYS);

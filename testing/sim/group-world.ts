@@ -26,7 +26,7 @@ export class GroupWorld {
     this.#nodes = nodes;
   }
 
-  /** Hashes are much of the work: a state that has applied nothing since it was last looked at is left for the end. */
+  /** Hashes are much of the work: a state that has applied nothing since it was last compared is left for the end. */
   compareHashes({ all }: { readonly all: boolean }): void {
     for (const node of this.#nodes) {
       const live = node.stateDisk.group(this.group).live;

@@ -1,6 +1,6 @@
 /**
- * The one log that the cluster is supposed to have: every entry, from the first moment that any node applied it. Its meaning is
- * computed a second time by the reference, so that results and reads can be judged at every index.
+ * The one log that the cluster is supposed to have: every entry, from the first moment that any node applied it. Its meaning is computed a
+ * second time by the reference, so that results and reads can be checked at every index.
  */
 import type { LogPosition } from '../../lib/contract/model.ts';
 import { assert, must } from '../../lib/kernel/assert.ts';

@@ -26,7 +26,7 @@ export interface SimMachine extends StateMachine {
   /** One key, in one transaction with the applied position. */
   look(namespace: string, key: string): Look;
   termAt(index: number): number | 'below-floor' | 'not-applied';
-  /** Of the one on SQLite: for whatever services read. */
+  /** Only the SQLite machine has one. The services read through it. */
   reader(): StateReader;
 }
 
@@ -139,7 +139,7 @@ class ReferenceMachine implements SimMachine {
   #members: readonly MemberInfo[];
   #applied: LogPosition;
   #stamp: Stamp | null;
-  /** Of the present state; null: not made yet. */
+  /** Cached hash of the present state; null until it is computed. */
   #hash: string | null = null;
 
   constructor(image: Image) {
@@ -228,7 +228,7 @@ class ReferenceMachine implements SimMachine {
   terms = (): ReturnType<StateMachine['terms']> => this.#terms.map(([firstIndex, term]) => ({ term, firstIndex }));
   confState = (): ConfState => this.#confState;
   members = (): readonly MemberInfo[] => this.#members;
-  /** Keys and values only. */
+  /** This machine has only keys and values, and no registry. */
   registry = (): null => null;
   lastStamp = (): Stamp | null => this.#stamp;
   level = (): number => 1;

@@ -1,6 +1,6 @@
 /**
- * Takes disks away from nodes, or their membership, and has them come back as new members, as an administrator would: asks a
- * node that lives, and asks again until it has happened. What was begun is brought to an end also when peace was made.
+ * Takes disks away from nodes, or their membership, and has them come back as new members, as an administrator would: it repeats its
+ * request to other nodes until the change has happened. A change that has begun is completed even after all faults were healed.
  */
 import type { MemberInfo } from '../../server/state/member-info.ts';
 import type { MemberChange } from '../../server/engine/types.ts';
@@ -29,7 +29,7 @@ export class MemberNemesis {
     return this.#losses;
   }
 
-  /** The disk is gone: the node gets an empty one, and its place by one change. */
+  /** Loses the node's disk. It gets an empty one, and replaces its old member in one change. */
   replace(node: SimNode): void {
     if (!this.#begin(node, 'replace')) return;
     node.crash('keep-all');
@@ -48,7 +48,7 @@ export class MemberNemesis {
     this.#ask(node, { type: 'role', name: node.name, readReplica: random.chance(0.7) });
   }
 
-  /** Its data is of no more use: as after a change that was asked for twice and made twice. */
+  /** Wipes and restarts a node that was removed, such as by a change that was requested twice and made twice. */
   removed(node: SimNode): void {
     this.#context.scheduler.after(0, null, () => {
       node.crash('keep-all');
@@ -107,7 +107,7 @@ export class MemberNemesis {
     return { type: 'add', name, peer: `${name}:1`, url: `http://${name}`, replaces };
   }
 
-  /** By the replica that has applied the most. */
+  /** The member of this name, according to the replica that has applied the most. */
   #member(name: string): MemberInfo | undefined {
     const [first] = this.#context.nodes
       .flatMap((node) => node.machine(DEFAULT_GROUP) ?? [])

@@ -1,6 +1,6 @@
 /**
- * The classic mistakes, each as one change to the text of one file: found there exactly once, or the mutant does not count.
- * `alarm` says what the checkers must cry.
+ * The classic mistakes, each as one change to the text of one file: found there exactly once, or the mutant does not count. `alarm` says
+ * what the checkers must report.
  */
 export interface Mutant {
   readonly name: string;

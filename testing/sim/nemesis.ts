@@ -40,7 +40,7 @@ export class Nemesis {
     scheduler.after(random.between(0.2, 1.8) * profile.faultEveryMs, null, () => this.#strike());
   }
 
-  /** Runs once after a while, unless peace was made first. */
+  /** Runs once after a while, unless everything was healed first. */
   #after(delayMs: number, run: () => void): void {
     this.#context.scheduler.after(delayMs, null, () => {
       if (this.#active) run();
@@ -167,7 +167,7 @@ export class Nemesis {
     role: () => this.#members.changeRole(),
   };
 
-  /** A restart in order; the next process may be started long after, or at once. */
+  /** A graceful restart; the next process may be started long after, or at once. */
   #shutDown(node: SimNode): void {
     const { random, scheduler } = this.#context;
     const waitMs = random.between(1, 300);

@@ -1,9 +1,9 @@
 /**
  * The network between simulated nodes: which pairs are connected, what is cut, and how long things take.
  *
- * A link of two nodes is made by a handshake (both sides say hello and judge the other), and ends when a side dies, when a cut
- * lasts, or when somebody shakes hands anew. Raft frames may be lost, repeated, delayed and reordered, across links and lives of
- * a process too; requests and streams belong to their link and end with it.
+ * A link of two nodes is made by a handshake (both sides say hello and validate the other), and ends when a side dies, when a cut lasts, or
+ * when somebody shakes hands anew. Raft frames may be lost, repeated, delayed and reordered, across links and restarts of a process too;
+ * requests and streams belong to their link and end with it.
  */
 import type { PeerRefusal, RemotePeer } from '../../server/peers/types.ts';
 import type { Random } from './random.ts';

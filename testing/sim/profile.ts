@@ -39,7 +39,7 @@ export interface Profile {
   /** Data moves between the groups, by their registry; the clients are others then. */
   readonly moves: boolean;
   readonly clients: number;
-  /** Clients that only read, and have little patience. */
+  /** Clients that only read, and have a short timeout. */
   readonly readers: number;
   readonly kind: MachineKind;
   /** Whether the nodes form their cluster first, from empty disks. */
@@ -86,7 +86,7 @@ export interface ProfileOverrides {
   readonly groups?: number | undefined;
   /** Data moves between the groups. Only the machine on SQLite can do that. */
   readonly moves?: boolean | undefined;
-  /** Nodes lose their disks and are replaced, are removed and come back as new members. Not unless told so. */
+  /** Nodes lose their disks and are replaced, are removed and come back as new members. Off by default. */
   readonly members?: boolean | undefined;
   /** Like `members`, on five nodes of which two are demoted to read replicas and promoted again. */
   readonly readReplicas?: boolean | undefined;

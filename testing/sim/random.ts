@@ -1,4 +1,4 @@
-/** Chance from a seed: sfc32 (Chris Doty-Humphrey's small fast counter, 128 bits of state), seeded through splitmix32. */
+/** Random numbers from a seed: sfc32 (Chris Doty-Humphrey's small fast counter, 128 bits of state), seeded through splitmix32. */
 
 function splitmix32(seed: number): () => number {
   let state = seed >>> 0;
@@ -18,7 +18,7 @@ function labelHash(label: string): number {
   return hash >>> 0;
 }
 
-/** A stream of chance. Equal seed and label give the equal stream, on every machine. */
+/** A stream of random numbers. Equal seed and label give the equal stream, on every machine. */
 export class Random {
   readonly #seed: number;
   #a: number;

@@ -1,4 +1,4 @@
-/** Runs of many seeds, and what is said of one that failed. */
+/** Runs many seeds, and reports one that fails. */
 import { type FaultKind, FAULT_KINDS, type ProfileOverrides } from './profile.ts';
 import { simulate, type SimulationOptions, type SimulationResult } from './simulation.ts';
 
@@ -109,7 +109,7 @@ export function replayCommand(
   return `npm run sim -- --seed ${seed}${kind === undefined ? '' : ` --state ${kind}`}${groups === 0 ? '' : ` --groups ${groups}`}${moves === true ? ' --moves' : ''}${members === true ? ' --members' : ''}${readReplicas === true ? ' --read-replicas' : ''}${without.size === 0 ? '' : ` --without ${[...without].join(',')}`}`;
 }
 
-/** Runs many seeds; what fails is replayed and shortened. */
+/** Runs many seeds; a seed that fails is replayed and shortened. */
 export async function runMany({ from, count, overrides = {}, say }: Runs): Promise<SimulationResult | null> {
   const { tally, failure } = await runSeeds(from, count, overrides, (now) => {
     if (now.runs % 200 === 0) say(describeTally(now));

@@ -1,4 +1,4 @@
-/** The promises of Raft, watched from outside: by what nodes send, what their disks hold and what their logs say. */
+/** Checks Raft's safety properties from outside, using the nodes' messages, disks and logs. */
 import { assert } from '../../lib/kernel/assert.ts';
 import type { LogPosition } from '../../lib/contract/model.ts';
 import type { ConfState, Message, PeerId } from '../../server/raft/types.ts';
@@ -15,12 +15,12 @@ export class Safety {
   readonly #votes = new Map<string, PeerId>();
   /** Configurations that have been in force somewhere, by their text. */
   readonly #confs = new Map<string, ConfState>();
-  /** The same, as the objects that told of them: each comes with everything that a node publishes. */
+  /** The same configurations by identity, to skip repeats: one is passed with everything that a node publishes. */
   readonly #told = new WeakSet<ConfState>();
-  /** What each node knew to be committed when it was last looked at. */
+  /** What each node knew to be committed when it was last checked. */
   readonly #commits = new Map<SimNode, { readonly term: number; readonly commitIndex: number; readonly leads: boolean }>();
 
-  /** @param group whose promises these are */
+  /** @param group the Raft group to check */
   constructor(nodes: readonly SimNode[], history: History, group: string) {
     this.#group = group;
     this.#nodes = nodes;
@@ -117,7 +117,7 @@ export class Safety {
     }
   }
 
-  /** Committed is durable: what anybody applies, or a client is told, is on the disks of a quorum. */
+  /** Committed is durable: an entry that is applied, or acknowledged to a client, is on the disks of a quorum. */
   checkDurable({ term, index }: LogPosition): void {
     const holds = (id: PeerId): boolean => this.#nodes.some((node) => node.held(id, this.#group, index, term));
     const enough = [...this.#confs.values()].some((conf) => quorumReached(conf, holds));
@@ -147,7 +147,7 @@ export class Safety {
     }
   }
 
-  /** The committed log never goes back: a replica holds nothing else where it has applied. */
+  /** Committed entries never change: up to its applied index, a replica's log matches the committed one. */
   checkApplied(): void {
     for (const node of this.#nodes) {
       const [log, machine] = [node.log(this.#group), node.stateDisk.group(this.#group).live];

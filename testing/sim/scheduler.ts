@@ -1,10 +1,10 @@
 /**
- * Virtual time: one queue of events for the whole world. Two events of the same moment are ordered by a number drawn from the
- * seed, so that no order of creation is ever taken for granted.
+ * Virtual time: one queue of events for the whole world. Two events of the same moment are ordered by a number drawn from the seed, so that
+ * no order of creation is ever taken for granted.
  *
  * Code under test resolves promises. Between two events every microtask runs, to the last: the next event is started from
- * `process.nextTick`, which itself was asked for by a microtask. So nothing depends on how long a chain of promises is, and
- * nothing real (timers, input) can come between.
+ * `process.nextTick`, which itself was scheduled by a microtask. So nothing depends on how long a chain of promises is, and nothing real
+ * (timers, input) can come between.
  */
 import { nextTick } from 'node:process';
 import { setImmediate } from 'node:timers';
@@ -19,19 +19,19 @@ interface Event {
   run: (() => void) | null;
 }
 
-/** One life of one process. Its events run while it is alive, wait while it is stopped (SIGSTOP), and vanish when it is dead. */
+/** The lifetime of one process. Its events run while it is alive, wait while it is stopped (SIGSTOP), and vanish when it is dead. */
 export class Lifeline {
   alive = true;
   paused = false;
   readonly held: Event[] = [];
 }
 
-/** Thrown by what ends a process from inside its own code. */
+/** Thrown when a process exits from inside its own code. */
 export class ProcessExit extends Error {
   override readonly name = 'ProcessExit';
 }
 
-/** Real input (the test runner's own) gets a look-in once per so many events. */
+/** Events between two yields to the real event loop, which the test runner needs for its own I/O. */
 const BREATHE_EVENTS = 5000;
 
 function before(a: Event, b: Event): boolean {
@@ -70,7 +70,7 @@ export class Scheduler {
     this.#trace = Math.imul(this.#trace ^ (value | 0), 0x01000193);
   }
 
-  /** Runs once after `delayMs`, as long as `owner` lives. @returns what cancels it */
+  /** Runs once after `delayMs`, as long as `owner` lives. @returns a function that cancels the event */
   after(delayMs: number, owner: Lifeline | null, run: () => void): () => void {
     this.#numbered += 1;
     const event: Event = { atMs: this.#nowMs + Math.max(0, delayMs), order: this.#random.u32(), number: this.#numbered, owner, run };
@@ -91,7 +91,7 @@ export class Scheduler {
     }
   }
 
-  /** Runs events until `untilMs` of virtual time, or until `done` says so. `look` runs after every event and all that it led to. */
+  /** Runs events until `untilMs` of virtual time, or until `done` returns true. `afterEvent` runs after every event and its microtasks. */
   run(untilMs: number, look: () => void, done: () => boolean): Promise<void> {
     return new Promise((resolve, reject) => {
       let started = false;

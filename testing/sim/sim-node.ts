@@ -23,17 +23,17 @@ import { Lifeline, ProcessExit, type Scheduler } from './scheduler.ts';
 import { StateDisk, type StateWatcher } from './state-disk.ts';
 import { SimTransport } from './transport.ts';
 
-/** Some copies take longer than committed entries wait for them. */
+/** Some background checkpoints take longer than committed entries wait for them. */
 const COPY_AHEAD_MS_MAX = 1200;
 
-/** Ports between the shell and its surroundings that a test may put something of its own around, to break a rule on purpose. */
+/** Wrappers that a test may put around a node's dependencies, to break a rule on purpose. */
 export interface Tampering {
   readonly log?: ((log: LogStore, node: SimNode) => LogStore) | undefined;
   readonly storage?: ((storage: StateStorage, node: SimNode) => StateStorage) | undefined;
   readonly machines?: ((kind: MachineKind) => MachineKind) | undefined;
 }
 
-/** What a node tells the world. */
+/** Events that a node reports to the simulation. */
 export interface NodeWatcher {
   sent(node: SimNode, group: string, message: Message): void;
   appending(node: SimNode): void;
@@ -47,7 +47,7 @@ export interface NodeWatcher {
   fatal(node: SimNode, reason: string, error: Error): void;
   /** A process begins. */
   booted(node: SimNode, life: ConsensusNode): void;
-  /** It is no member any more, by the word of others. */
+  /** Other nodes report that it is no longer a member. */
   removed(node: SimNode): void;
   failed(error: unknown): void;
   trace(line: () => string): void;
@@ -57,7 +57,7 @@ export interface NodeOptions {
   readonly name: string;
   readonly names: readonly string[];
   readonly identity: NodeIdentity;
-  /** What an empty disk says of itself. */
+  /** The identity of a node with an empty disk. */
   readonly empty: NodeIdentity;
   readonly lister: GroupLister | undefined;
   readonly scheduler: Scheduler;
@@ -75,7 +75,7 @@ export interface NodeOptions {
 const WALL_START_MS = 1_700_000_000_000;
 const KEY_HASH = 'ab'.repeat(32);
 
-/** One life. */
+/** One run of the node, from boot to exit. */
 interface Process {
   readonly lifeline: Lifeline;
   readonly node: ConsensusNode;
@@ -89,22 +89,21 @@ export class SimNode {
   disk: MemoryDisk;
   durable = new DurableLogs();
   stateDisk: StateDisk;
-  /** What disks had promised that were lost since, by the id of the member whose they were. */
+  /** What lost disks had confirmed as durable, by member id. */
   readonly #lost = new Map<PeerId, DurableLogs>();
   /** How long a sync takes. */
   diskMs: { min: number; max: number } = { min: 0.3, max: 3 };
   wallSkewMs: number;
   storageFull = false;
-  /** A disk that fails was arranged: the process may end by itself. */
+  /** A disk failure was injected, so the process may exit. */
   diskFails = false;
-  /** Damage was arranged: the replica may be quarantined, and stays so. */
+  /** Damage was injected: the replica may be quarantined, and stays so. */
   damaged = false;
-  /** Processes that ended before their time. */
   crashes = 0;
   readonly #options: NodeOptions;
   readonly #random: Random;
   #identity: NodeIdentity;
-  /** Survives every life, as the file of a real node does. */
+  /** Survives restarts, as the file of a real node does. */
   readonly #clockDisk = {
     ms: 0,
     save(ms: number): void {
@@ -172,7 +171,7 @@ export class SimNode {
     return log === undefined || log instanceof UnreadableLog || this.damaged ? null : log.group(group);
   }
 
-  /** Hands something to the process as another thread would: it takes it up when it runs. */
+  /** Queues work for the process, as another thread would. */
   run(work: () => void, delayMs = 0): void {
     this.#options.scheduler.after(delayMs, this.#process?.lifeline ?? null, work);
   }
@@ -198,7 +197,7 @@ export class SimNode {
       runtime,
       log: tampering.log?.(log, this) ?? log,
       storage,
-      // What it copies is safe only when the machine says so; what can be wrong with it is when it ends.
+      // Only the timing is simulated: the copied pages count as durable only after the state machine's own checkpoint.
       backgroundCheckpoint: () => new Promise((resolve) => void runtime.after(this.#random.between(0, COPY_AHEAD_MS_MAX), resolve)),
       clockStore: this.#clockDisk,
       identities: { load: () => this.#identity, save: (identity) => void (this.#identity = identity) },
@@ -282,7 +281,7 @@ export class SimNode {
     };
   }
 
-  /** The log of the next process. What an opened log has lost of what was promised is found here. */
+  /** Opens the log for the next process, and checks that it has lost no confirmed write. */
   #openLog(): LogStore {
     const { segmentBytes, watcher } = this.#options;
     try {
@@ -319,7 +318,7 @@ export class SimNode {
 
   #fatal(lifeline: Lifeline, reason: string, error: Error): never {
     const { watcher } = this.#options;
-    // Code that has asked for the end of its process does nothing after it.
+    // No code may run after the process has requested its exit.
     if (lifeline.alive) {
       lifeline.alive = false;
       watcher.fatal(this, reason, error);
@@ -342,7 +341,10 @@ export class SimNode {
     this.#options.watcher.trace(() => `${this.name} crashes, ${mode}`);
   }
 
-  /** Ends the process in order, as SIGTERM does: leadership is handed over, then everything closed. Resolves when it is down, or at once when a crash comes first. */
+  /**
+   * Ends the process gracefully, as SIGTERM does: leadership is handed over, then everything closed. Resolves when it is down, or at once
+   * when a crash comes first.
+   */
   async shutDown(graceMs: number): Promise<void> {
     const process = this.#process;
     if (process === null) return;
@@ -356,7 +358,7 @@ export class SimNode {
     if (this.#process === process) this.crash('keep-all');
   }
 
-  /** Puts an empty disk in the place of the one it had, while no process runs. */
+  /** Replaces the disk with an empty one. No process may be running. */
   wipe(): void {
     assert(this.#process === null, () => `${this.name} still uses its disk`);
     this.#lost.set(this.id, this.durable);
@@ -369,7 +371,7 @@ export class SimNode {
     this.#options.watcher.trace(() => `${this.name} has lost its disk`);
   }
 
-  /** Whether the disk of this member had the entry, as far as it was ever promised: also one that was lost. */
+  /** Whether this member's disk has confirmed the entry, even if the disk was lost since. */
   held(id: PeerId, group: string, index: number, term: number): boolean {
     const logs = this.id === id ? this.durable : this.#lost.get(id);
     return logs?.group(group).has(index, term) ?? false;
@@ -383,7 +385,7 @@ export class SimNode {
     if (this.#process?.lifeline.paused === true) this.#options.scheduler.resume(this.#process.lifeline);
   }
 
-  /** At the very end. */
+  /** Called at the end of the simulation. */
   close(): void {
     if (this.#process !== null) this.#process.lifeline.alive = false;
     this.stateDisk.close();

@@ -1,6 +1,6 @@
 /**
- * One seed, one world, one run: forms a cluster of real nodes on simulated ports, lets clients work while things go wrong, heals
- * everything and demands progress. What breaks a promise ends the run with an alarm.
+ * Runs one seed: forms a cluster of real nodes with simulated I/O, lets clients work during injected faults, heals everything and requires
+ * progress. A violated guarantee ends the run with an alarm.
  */
 import { assert, InvariantError, must } from '../../lib/kernel/assert.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
@@ -28,7 +28,7 @@ export interface SimulationOptions extends ProfileOverrides {
 
 export interface SimulationResult {
   readonly seed: number;
-  /** What was broken; null when every promise was kept. */
+  /** The first violated guarantee; null if there was none. */
   readonly alarm: Error | null;
   readonly atMs: number;
   readonly events: number;
@@ -43,15 +43,15 @@ export interface SimulationResult {
     readonly changes: number;
     /** Disks that were lost. */
     readonly losses: number;
-    /** Of data between groups: done, and undone. */
+    /** Moves of data between groups: completed, and undone. */
     readonly moves: number;
     readonly undone: number;
   };
 }
 
-/** Checks that look at whole logs, and hashes, come once per so many events. */
+/** Events between two checks of whole logs. */
 const LONG_LOOK_EVENTS = 400;
-/** Hashes of databases are dear: where all are, they are compared at every so manieth of these looks. */
+/** Hashing databases is expensive, so only every nth full check compares hashes. */
 const HASHES_EVERY = 5;
 const SETTLE_MS = 30_000;
 /** Entries of the main group's log at which the others are created. */
@@ -121,7 +121,7 @@ export class Simulation {
     );
   }
 
-  /** As a registry would: the groups are there for whoever has applied their creation, one after the other. */
+  /** Stands in for the registry: a node sees each group once it has applied the index of its creation. */
   #lister(): GroupLister {
     const groups = this.#otherGroups();
     const created = groups.map((_, place) => CREATED_AT + place * CREATED_EVERY);
@@ -169,7 +169,7 @@ export class Simulation {
     });
   }
 
-  /** Runs to the end. Never throws for what the world does: that is an alarm. */
+  /** Runs to the end. A failure is returned as an alarm, never thrown. */
   async run(): Promise<SimulationResult> {
     try {
       for (const node of this.#nodes) node.boot();
@@ -274,7 +274,7 @@ export class Simulation {
     moves?.checkEnd();
   }
 
-  // ------------------------------------------------------------------------------------------------- what nodes tell
+  // ------------------------------------------------------------------------------------------------- node events
 
   #watcher(): NodeWatcher {
     return {

@@ -26,7 +26,7 @@ export interface StateImage {
   readonly installedAt: LogPosition | null;
 }
 
-/** Who watches what happens to states. */
+/** Observes the events of a state database. */
 export interface StateWatcher {
   /** Before a transaction commits. */
   applying(inputs: readonly ApplyInput[]): void;
@@ -68,7 +68,7 @@ export class StateDisk {
     return made;
   }
 
-  /** Ends the life of whoever used the disk. */
+  /** Simulates a crash of the process that uses the disk. */
   crash(mode: 'kill' | 'power'): void {
     for (const group of this.#groups.values()) group.crash(mode);
   }
@@ -77,7 +77,7 @@ export class StateDisk {
     for (const group of this.#groups.values()) group.close();
   }
 
-  /** For one life of a process. */
+  /** The storage for one run of a process. */
   storage(context: {
     readonly scheduler: Scheduler;
     readonly lifeline: Lifeline;
@@ -87,7 +87,7 @@ export class StateDisk {
   }
 }
 
-/** What it keeps of one group. */
+/** The part of the disk that belongs to one group. */
 export class GroupDisk {
   readonly kind: MachineKind;
   readonly #random: Random;
@@ -110,7 +110,7 @@ export class GroupDisk {
     return this.#live?.generation ?? 0;
   }
 
-  /** Ends the life of whoever used the disk. */
+  /** Simulates a crash of the process that uses the disk. */
   crash(mode: 'kill' | 'power'): void {
     const live = this.#live;
     this.#live = null;
@@ -150,13 +150,13 @@ export class GroupDisk {
     return { machine, generation, installedAt };
   }
 
-  /** @internal The group is gone, durably. */
+  /** @internal Deletes the group durably. */
   remove(): void {
     this.close();
     [this.#durable, this.#cached] = [null, null];
   }
 
-  /** @internal The state is out of use, with whatever was wrong with it. */
+  /** @internal Discards the state, including any damage. */
   replaceWithNothing(): void {
     this.remove();
     this.#damaged = false;
@@ -309,7 +309,7 @@ class WatchedMachine implements StateMachine {
     return results;
   }
 
-  /** Now and then a long reader is in the way. */
+  /** Fails at random, as when a long read transaction blocks it. */
   checkpoint(): number | null {
     if (this.#random.chance(0.1)) return null;
     const { index } = this.inner.applied();

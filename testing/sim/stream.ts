@@ -1,4 +1,4 @@
-/** A stream on the simulated network: one chunk on its way at a time, asked for by the receiver's taking the one before. */
+/** A stream on the simulated network. One chunk is in flight at a time: the next is sent once the receiver has taken it. */
 import { PeerError, type RemotePeer } from '../../server/peers/types.ts';
 import type { Link, SimNetwork } from './network.ts';
 import type { SimTransport } from './transport.ts';
@@ -7,7 +7,7 @@ type Part = { readonly kind: 'chunk'; readonly bytes: Uint8Array } | { readonly 
 
 const CUT = (): PeerError => new PeerError('outcome-unknown', 'cut', 'the stream was cut');
 
-/** Parts in order, waited for. */
+/** A queue of parts that the receiver awaits in order. */
 class Inbox implements AsyncIterable<Uint8Array> {
   readonly #parts: Part[] = [];
   readonly #taken: () => void;
@@ -55,7 +55,7 @@ export class SimStream {
   #opened = false;
   #failure: Error | null = null;
   #answer: Uint8Array | null = null;
-  /** The sender waits for room, or for the answer. */
+  /** Wakes the sender, which waits to send the next chunk or for the response. */
   #wake: (() => void) | null = null;
   #room = true;
 
@@ -75,7 +75,7 @@ export class SimStream {
     await this.#until(() => this.#room || this.#answer !== null);
   }
 
-  /** @returns the receiver's answer @throws PeerError */
+  /** @returns the receiver's response @throws PeerError */
   async finish(): Promise<Uint8Array> {
     this.#forward({ kind: 'end' });
     await this.#until(() => this.#answer !== null);

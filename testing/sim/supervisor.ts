@@ -39,7 +39,7 @@ export class Supervisor<Node> {
       );
   }
 
-  /** A checker must not change what the code under test does: its alarm is kept, not thrown through it. */
+  /** A checker must not change what the code under test does: its alarm is recorded, not thrown through it. */
   guarded(check: () => void): void {
     try {
       check();

@@ -1,4 +1,4 @@
-/** What the files of seeds have in common: the suite runs them beside each other, one per worker. */
+/** Shared by the seed test files, which run in parallel, one per worker. */
 import { expect, test } from 'vitest';
 import { loadBundled } from './bundled.ts';
 import type { ProfileOverrides } from './profile.ts';
@@ -30,7 +30,7 @@ export async function tallyOf(
   return tally;
 }
 
-/** Holds every promise under `count` seeds. */
+/** Tests every guarantee under `count` seeds. */
 export function testSeeds(from: number, count: number, overrides: ProfileOverrides = {}): void {
   test(`every promise is kept under the seeds ${from} to ${from + count - 1}`, async ({ annotate }) => {
     // Runs in which nothing happens would prove nothing.

@@ -1,4 +1,4 @@
-/** One node's end of the simulated network, for one life of its process. */
+/** One node's end of the simulated network, for one run of its process. */
 import { decodeMessage, encodeMessage } from '../../server/peers/testing/single-message.ts';
 import {
   NO_PEER_STATS,
@@ -17,7 +17,7 @@ import type { Link, SimNetwork } from './network.ts';
 import type { Lifeline } from './scheduler.ts';
 import { SimStream } from './stream.ts';
 
-/** What is seen of a peer, by name. */
+/** What is known about a peer. */
 interface Seen {
   lastHeardMs: number | null;
   hello: RemotePeer['hello'] | null;
@@ -48,7 +48,7 @@ export class SimTransport implements PeerTransport {
   readonly name: string;
   readonly handlers: PeerHandlers;
   readonly lifeline: Lifeline;
-  /** Lab mode. */
+  /** Peers whose traffic lab mode drops. */
   dropped: ReadonlySet<string> = new Set();
   readonly #network: SimNetwork;
   readonly #options: SimTransportOptions;
@@ -194,7 +194,7 @@ export class SimTransport implements PeerTransport {
     if (remote !== undefined) this.#changed(remote.name);
   }
 
-  /** Calls `broken` when the link ends; returns what stops that. */
+  /** Calls `onBroken` when the link ends. Returns a function that unsubscribes. */
   whileUp(link: Link, broken: () => void): () => void {
     const pending: Pending = { link, reject: broken };
     this.#pending.add(pending);
@@ -252,7 +252,7 @@ export class SimTransport implements PeerTransport {
     );
   }
 
-  /** Nothing in the simulation asks for counts. */
+  /** Nothing in the simulation reads these counters. */
   stats(): PeerStats {
     return NO_PEER_STATS;
   }

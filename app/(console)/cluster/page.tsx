@@ -15,7 +15,7 @@ export default async function Page(): Promise<ReactElement> {
   const [reader, status] = await Promise.all([serverReader(), firstStatus()]);
   const queries = renderQueries();
   const group = status === null ? undefined : firstGroup(status)?.id;
-  // A node that does not answer at once would delay the page, so the browser asks it instead.
+  // A node that does not respond at once would delay the page, so the browser asks it instead.
   const nodes = status?.nodes.filter(({ state, ageMs }) => state === 'live' && ageMs === 0).map(({ id }) => id) ?? [];
   await Promise.all([
     failureOf(queries.query(clusterAuditQuery(reader))),

@@ -41,7 +41,7 @@ export function useDeleteNamespace(namespace: string, onDone: () => void): Mutat
   const queries = useQueryClient();
   const wrote = useOwnWrite();
   const mutation = useMutation({
-    // The dialog has already asked the reader to type the name.
+    // The dialog has already asked the user to type the name.
     mutationFn: () => reader.client.namespaces.delete(namespace, { confirm: namespace }),
     onSuccess: ({ meta }) => {
       onDone();

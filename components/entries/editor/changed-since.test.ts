@@ -23,7 +23,7 @@ test('a change of somebody else after my own save is theirs, not mine', () => {
   expect(changedSince(mine, entry(5, '80', 'admin'))).toMatchObject({ updatedBy: 'admin', value: '80' });
 });
 
-test('a node that is behind my save tells of no change', () => {
+test('a node that is behind my save reports no change', () => {
   expect(changedSince(seenOf(entry(4, '20')), entry(3, '10'))).toBeNull();
   expect(changedSince(null, entry(3, '10'))).toBeNull();
   expect(changedSince(seenOf(entry(4, '20')), null)).toBeNull();

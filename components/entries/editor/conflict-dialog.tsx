@@ -37,8 +37,8 @@ export interface ConflictDialogProps {
 
 /**
  * Dialog for a conflict, if somebody else has saved the entry in the meantime. Changes that do not overlap are merged. For all others, the
- * reader selects a version for each place, and can edit the result. Nothing is saved before it was reviewed. Each version of theirs needs a
- * new instance.
+ * user selects a version for each conflict, and can edit the result. Nothing is saved before it was reviewed. Each version of theirs needs
+ * a new instance.
  */
 export function ConflictDialog(props: ConflictDialogProps): ReactElement {
   return props.theirs === null ? <GoneDialog {...props} /> : <MergeDialog {...props} theirs={props.theirs} />;

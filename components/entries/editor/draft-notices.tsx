@@ -24,18 +24,16 @@ export interface DraftNoticesProps {
   readonly onOther: (() => void) | null;
   /** Latest version of the entry that this page has read. */
   readonly entry: Entry | null;
-  /**
-   * Version that the reader saw before somebody else changed the entry, if the reader was not editing it; null if nobody has changed it.
-   */
+  /** Version that the user saw before somebody else changed the entry, if the user was not editing it; null if nobody has changed it. */
   readonly since: Seen | null;
-  /** Whether somebody has changed the entry while the reader was editing it. */
+  /** Whether somebody has changed the entry while the user was editing it. */
   readonly newer: boolean;
   /** Whether the entry was deleted while the page was open. */
   readonly gone: boolean;
   readonly outcome: SaveOutcome;
   readonly onDiscard: () => void;
   readonly onMerge: () => void;
-  /** Called when the reader has seen the change that somebody else has made. */
+  /** Called when the user has seen the change that somebody else has made. */
   readonly onSeen: () => void;
 }
 
@@ -166,7 +164,7 @@ function Saved({ version, replayed, overtaken }: SavedProps): ReactElement | nul
 }
 
 interface ChangedNoticeProps {
-  /** Version of the entry that the reader knows. */
+  /** Version of the entry that the user knows. */
   readonly seen: Seen;
   /** Current version, saved by somebody else. */
   readonly entry: Entry;

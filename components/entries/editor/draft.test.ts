@@ -15,7 +15,7 @@ describe('a draft', () => {
     expect(draft).toEqual({ base, value: 'mine', type: 'text', newer: theirs });
   });
 
-  test('is not told of its own base as news', () => {
+  test('does not treat its own base as a newer version', () => {
     expect(draftReducer(typed('mine'), { type: 'read', base }).newer).toBeNull();
   });
 
@@ -29,7 +29,7 @@ describe('a draft', () => {
     expect(isDirty(draftReducer(typed('mine'), { type: 'saved', version: '5:42', value: 'mine', entryType: 'text' }))).toBe(false);
   });
 
-  test('goes on top of theirs when its owner says so', () => {
+  test('is rebased onto their version on request', () => {
     const draft = draftReducer(draftReducer(typed('mine'), { type: 'read', base: theirs }), { type: 'rebased', onto: theirs });
     expect(draft).toEqual({ base: theirs, value: 'mine', type: 'text', newer: null });
     expect(draftReducer(typed('mine'), { type: 'rebased', onto: null })).toMatchObject({ base: null, value: 'mine' });
@@ -39,7 +39,7 @@ describe('a draft', () => {
     expect(draftReducer(draftReducer(typed('mine'), { type: 'read', base: theirs }), { type: 'discarded' })).toEqual(newDraft(theirs));
   });
 
-  test('comes back from before, on its old base, with what is newer beside it', () => {
+  test('is restored on its old base, and notes the newer version', () => {
     const stored = typed('mine');
     expect(draftReducer(newDraft(theirs), { type: 'restored', draft: stored })).toEqual({ ...stored, newer: theirs });
     expect(draftReducer(newDraft(base), { type: 'restored', draft: stored }).newer).toBeNull();

@@ -1,6 +1,6 @@
 import type { EntryType } from '../../../lib/contract/model.ts';
 
-/** An entry as the reader saw it before editing. */
+/** An entry as the user saw it before editing. */
 export interface Base {
   readonly version: string;
   readonly value: string;

@@ -182,7 +182,7 @@ function Validity({
   readonly fault: ValueFault | null;
   readonly type: string;
   readonly plain: boolean;
-  /** Whether the reader wanted to review the value although it is invalid. */
+  /** Whether the user wanted to review the value although it is invalid. */
   readonly refused: boolean;
   readonly onGo: (fault: ValueFault) => void;
 }): ReactElement | null {

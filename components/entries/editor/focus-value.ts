@@ -2,7 +2,7 @@
 
 import { useEffect, useState } from 'react';
 
-/** Address of an entry that the reader has selected by name, and whose value should get the focus. */
+/** Address of an entry that the user has selected by name, and whose value should get the focus. */
 let wanted: string | null = null;
 
 /** Makes the page at an address focus the value when it opens. */

@@ -18,7 +18,7 @@ function memory(): DraftStorage {
   };
 }
 
-describe('kept drafts', () => {
+describe('stored drafts', () => {
   test('of two tabs with one entry stay apart, and each tab finds its own again', () => {
     const storage = memory();
     new StoredDrafts(storage, 'entry', 'a').keep(typed('one'), 1);
@@ -28,7 +28,7 @@ describe('kept drafts', () => {
     expect(new StoredDrafts(storage, 'entry 2', 'a').take()).toBeNull();
   });
 
-  test('of tabs that are gone come back one after the other, the newest first', () => {
+  test('of closed tabs come back one after the other, the newest first', () => {
     const storage = memory();
     new StoredDrafts(storage, 'entry', 'a').keep(typed('one'), 1);
     new StoredDrafts(storage, 'entry', 'b').keep(typed('two'), 2);
@@ -41,7 +41,7 @@ describe('kept drafts', () => {
     expect(next.exchange('z')).toBeNull();
   });
 
-  test('that are taken from a tab that lives are noticed there, and are offered once when it keeps them again', () => {
+  test('that are taken from an open tab are noticed there, and are offered once when it stores them again', () => {
     const storage = memory();
     const living = new StoredDrafts(storage, 'entry', 'a');
     living.keep(typed('one'), 1);

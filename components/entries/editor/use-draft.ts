@@ -14,7 +14,7 @@ export interface DraftState {
   readonly restored: boolean;
   /** Whether the browser keeps other drafts of this entry, from other tabs. */
   readonly hasOthers: boolean;
-  /** Shows another kept draft. The one that is shown now is kept. */
+  /** Shows another stored draft. The one that is shown now is kept. */
   readonly showOther: () => void;
 }
 
@@ -86,7 +86,7 @@ export function useDraft(name: string, base: Base | null): DraftState {
   return { draft, act, restored: restored && isDirty(draft), hasOthers, showOther };
 }
 
-/** Works with the kept drafts of an entry; null if the storage is disabled or full. The page still has the text then. */
+/** Works with the stored drafts of an entry; null if the storage is disabled or full. The page still has the text then. */
 function inStorage<T>(name: string, work: (drafts: StoredDrafts) => T): T | null {
   try {
     return work(new StoredDrafts(localStorage, name, tabName()));

@@ -36,7 +36,7 @@ export interface Saving {
   readonly reset: () => void;
 }
 
-/** Saves an entry. A repeated request keeps its idempotency key, so it never writes twice, even if an answer was lost. */
+/** Saves an entry. A repeated request keeps its idempotency key, so it never writes twice, even if a response was lost. */
 export function useSave(namespace: string, key: string): Saving {
   const { reader } = useConsole();
   const queries = useQueryClient();

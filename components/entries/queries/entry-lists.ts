@@ -9,7 +9,7 @@ const KEYS_MAX = 16;
 
 /**
  * Updates lists of entries after events. A long list has many pages, so only the changed keys are read, each with the session's token, and
- * inserted. There is one round at a time for each namespace, because old answers could otherwise replace newer ones.
+ * inserted. There is one round at a time for each namespace, because old responses could otherwise replace newer ones.
  */
 export class EntryLists {
   readonly #queries: QueryClient;

@@ -11,7 +11,7 @@ const HISTORY_PAGE = 30;
 const DELETED_PAGE = 100;
 const CHANGES_PAGE = 200;
 
-/** Query for all kept revisions of a key, newest first. Works for a deleted key too. */
+/** Query for all retained revisions of a key, newest first. Works for a deleted key too. */
 export function historyQuery(reader: Reader, namespace: string, key: string) {
   return infiniteQueryOptions({
     queryKey: keys.history(namespace, key),

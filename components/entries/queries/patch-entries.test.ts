@@ -67,7 +67,7 @@ test('keeps what was read at a later revision', () => {
   expect(later === null ? null : withEntry(later, 'c', entry('c', 4))).toBe(later);
 });
 
-test('asks for the list anew when the key lies beyond what has come', () => {
+test('needs a refetch when the key lies beyond the loaded pages', () => {
   const part = listOf([['a', 'c']], true);
   expect(withEntry(part, 'd', entry('d'))).toBeNull();
   expect(withEntry(part, 'd', null)).toBeNull();

@@ -332,12 +332,12 @@ function useConfirmation({ edits, deletes, resolution }: ReviewDialogProps): {
 
 interface RolloutOffer {
   readonly audience: ReactElement | null;
-  /** Whether a rollout is offered beside the direct way. */
+  /** Whether a rollout is offered as an alternative to saving directly. */
   readonly isOptional: boolean;
   /** True if a policy requires it, and while the plan is edited: Enter in one of its fields must not save directly. */
   readonly isOnlyWay: boolean;
   readonly isEdited: boolean;
-  /** null while the edited plan has a fault. */
+  /** null while the edited plan is invalid. */
   readonly plan: RolloutPlan | null;
 }
 

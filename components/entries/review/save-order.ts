@@ -28,7 +28,7 @@ export interface SaveOrder {
   readonly groups: readonly EditBatch[];
   /** The namespaces whose edits become change requests. */
   readonly namespaces: readonly string[];
-  /** Those of them that wait for other requests, with the namespaces of these. */
+  /** For each such namespace whose request has to wait, the namespaces of the requests that it waits for. */
   readonly waiting: ReadonlyMap<string, readonly string[]>;
   /** Why no order is safe. */
   readonly obstacle: string | null;

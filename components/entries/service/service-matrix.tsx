@@ -42,7 +42,7 @@ export interface ServiceMatrixProps {
   readonly onAction: (work: EntryAction) => void;
 }
 
-/** The keys of a service across its environments. Filters and columns are part of the address. */
+/** The keys of a service across its environments. Filters and columns are part of the URL. */
 export function ServiceMatrix({ service, environments, RequestsBar, onAction }: ServiceMatrixProps): ReactElement {
   const { reader } = useConsole();
   const may = useMayIn();

@@ -62,7 +62,7 @@ export interface EntriesTableProps {
   readonly renderActions: (cell: CellValue, tabIndex: number) => ReactNode;
   /** Selected entries; undefined if none can be selected. */
   readonly selection?: Selection | undefined;
-  /** Called when the reader approaches the last row and more entries may exist. */
+  /** Called when the user approaches the last row and more entries may exist. */
   readonly onEndInSight?: (() => void) | undefined;
 }
 

@@ -296,7 +296,7 @@ interface TableViewing {
   readonly change: (part: Partial<TableView>) => void;
 }
 
-/** Keeps the view of a table in the address, so that it can be reopened and shared. */
+/** Keeps the view of a table in the URL, so that it can be reopened and shared. */
 function useTableView(): TableViewing {
   const asked = viewQuery(viewFrom(useSearchParams()));
   const [view, setView] = useState(() => viewFrom(new URLSearchParams(asked)));

@@ -9,11 +9,11 @@ test.each<TableView>([
   { ...plain, sorting: { column: 'updatedAt', descending: true } },
   { filter: 'x', sorting: { column: 'key', descending: false }, columns: ['value', 'revision'] },
   { ...plain, columns: [] },
-])('a view stands in the address: %j', (view) => {
+])('a view round-trips through the URL: %j', (view) => {
   expect(viewFrom(new URLSearchParams(viewQuery(view)))).toEqual(view);
 });
 
-test('an address that makes no sense shows what is there without it', () => {
+test('invalid URL parameters fall back to the defaults', () => {
   expect(viewQuery(plain)).toBe('');
   expect(viewFrom(new URLSearchParams('sort=-nonsense&columns=value,what'))).toEqual({ ...plain, columns: ['value'] });
 });

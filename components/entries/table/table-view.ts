@@ -13,7 +13,7 @@ export const COLUMN_LABELS = {
 export const OPTIONAL_COLUMNS = ['value', 'type', 'updatedAt', 'updatedBy', 'revision'] as const;
 export type OptionalColumn = (typeof OPTIONAL_COLUMNS)[number];
 
-/** Visible columns, filter and order of a table of entries. All of them are part of the address. */
+/** Visible columns, filter and order of a table of entries. All of them are part of the URL. */
 export interface TableView {
   /** Text that a key must contain. */
   readonly filter: string;
@@ -24,7 +24,7 @@ export interface TableView {
 
 const COLUMNS_BY_DEFAULT: readonly OptionalColumn[] = ['value', 'type', 'updatedAt', 'updatedBy'];
 
-/** Reads the view from an address. Invalid parts are ignored. */
+/** Reads the view from URL parameters. Invalid parts are ignored. */
 export function viewFrom(address: Pick<URLSearchParams, 'get'>): TableView {
   const sort = address.get('sort') ?? '';
   const column = (['key', ...OPTIONAL_COLUMNS] as readonly SortColumn[]).find((each) => each === sort.replace(/^-/, ''));
@@ -36,7 +36,7 @@ export function viewFrom(address: Pick<URLSearchParams, 'get'>): TableView {
   };
 }
 
-/** Returns the query of an address for a view, with its `?`; empty for the default view. */
+/** Returns the query string for a view, with its `?`; empty for the default view. */
 export function viewQuery({ filter, sorting, columns }: TableView): string {
   const fields = new URLSearchParams();
   if (filter !== '') fields.set('filter', filter);

@@ -25,7 +25,7 @@ describe('samples', () => {
     expect(samples.length).toBe(1);
   });
 
-  test('do not call the last known lag of a silent node the lag of now', () => {
+  test('do not report the last known lag of a silent node as current', () => {
     expect(at(1000, 4).replicas.map(({ entries, ms }) => [entries, ms])).toEqual([
       [0, 0],
       [6, 7],
@@ -42,7 +42,7 @@ describe('series', () => {
     expect(values.get('n9')).toEqual([null, null, null, null]);
   });
 
-  test('are told as a table: now, the last minute, all', () => {
+  test('are summarized as a table: now, the last minute, all', () => {
     const series = seriesOf([at(1000, 1), at(200_000, 7), at(201_000, 9)], 'default', ['n2'], 'entries');
     expect(lagRows(series)).toEqual([{ node: 'n2', now: 1, lastMinute: 3, all: 9 }]);
     expect(lagRows(seriesOf([], 'default', ['n2'], 'ms'))).toEqual([{ node: 'n2', now: null, lastMinute: null, all: null }]);

@@ -23,7 +23,7 @@ function tab(said: readonly ConsoleEvent[], signal: AbortSignal) {
   return { hooks, stream, ended: stream.run(signal) };
 }
 
-test('every tab learns from which state on it hears of all changes, once', async () => {
+test('every tab is notified once of the version from which it receives all changes', async () => {
   const ending = new AbortController();
   const first = tab([{ type: 'connected', endpoint: '' }, event('bookmark', at(7)), event('change', at(9))], ending.signal);
   await vi.waitFor(() => expect(first.hooks.onEvent).toHaveBeenCalledTimes(2));

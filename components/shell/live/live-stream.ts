@@ -101,7 +101,7 @@ export class LiveStream {
           this.#take(event);
       } catch {
         if (signal.aborted) break;
-        // The stream was refused, for example because the session has ended. The page tries again, because the reader may sign in again
+        // The stream was refused, for example because the session has ended. The page tries again, because the user may sign in again
         // without leaving it.
         this.#tell({ type: 'connection', connection: 'lost', partial: false });
         await rest(REFUSED_MS, signal);

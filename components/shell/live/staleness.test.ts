@@ -9,7 +9,7 @@ function heard(lagMs: number, ...reasons: readonly Omit<Reason, 'text' | 'help'>
   return { status: { ...status, cluster }, connection: 'live', statusAtMs: 1000 };
 }
 
-test('a node is current while it takes in a write, and while another node or group has a problem', () => {
+test('a node is current while it applies a write, and while another node or group has a problem', () => {
   expect(stalenessOf(heard(100), 1500)).toBeNull();
   expect(stalenessOf(heard(0, { code: 'read-replica-stale', node: 'eu1', group: 'default' }), 1500)).toBeNull();
   expect(stalenessOf(heard(0, { code: 'no-leader', group: 'far' }), 1500, ['default'])).toBeNull();

@@ -14,7 +14,7 @@ export interface Staleness {
 
 type Heard = Pick<LiveState, 'connection' | 'statusAtMs'>;
 
-/** Whether the latest status says nothing about the present. */
+/** Whether the connection is lost, or the latest status is too old to rely on. */
 export function isSilent({ connection, statusAtMs }: Heard, nowMs: number): boolean {
   return connection === 'lost' || (connection === 'live' && nowMs - (statusAtMs ?? nowMs) > SILENT_MS);
 }

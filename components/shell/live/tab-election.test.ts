@@ -56,7 +56,7 @@ test('is not taken from the tab that does it by one that comes later', async () 
   await vi.waitFor(() => expect([...tabs.holding]).toEqual([first, other]));
 });
 
-test('goes by the locks of the browser where there are some', async () => {
+test("uses the browser's locks where they are available", async () => {
   const asked: string[] = [];
   const locks = { request: (name: string) => Promise.resolve(asked.push(name)) };
   await runInElectedTab('stream', new AbortController().signal, () => Promise.resolve(), { locks });

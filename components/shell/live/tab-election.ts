@@ -2,7 +2,7 @@ import { loadQuietly } from '../../ui/lazy-part.ts';
 
 /** Time in which other tabs have to answer. They need a few milliseconds, or longer if they are busy. */
 const ANSWER_MS = 250;
-/** Interval at which a waiting tab checks that another one still holds the turn. */
+/** Interval at which a waiting tab checks that another one is still elected. */
 const CHECK_MS = 2_000;
 
 export interface TurnOptions {
@@ -15,7 +15,7 @@ export interface TurnOptions {
 /**
  * Does something in only one tab of a browser at a time. When this tab is closed, another one continues.
  *
- * @param name name of the turn, which is the same in all tabs
+ * @param name name of the election, which is the same in all tabs
  * @param hold does the work until its signal aborts
  * @returns when `signal` has aborted
  */

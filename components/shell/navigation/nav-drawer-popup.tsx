@@ -20,7 +20,7 @@ import { morePages } from './more-pages.ts';
 export function Popup({ trigger, inbox }: NavDrawerProps & PopupProps): ReactElement {
   const { clusterName, session } = useConsole();
   const path = usePathname();
-  // The drawer is open from the start, because it is loaded only when the reader opens it. It closes on the next page.
+  // The drawer is open from the start, because it is loaded only when the user opens it. It closes on the next page.
   const [open, setOpen] = useState(true);
   return (
     <CSPProvider nonce={useNonce()}>

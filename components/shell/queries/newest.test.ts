@@ -20,7 +20,7 @@ function cacheWith(data: unknown, updatedAt: number): QueryClient {
 }
 
 describe('merging a server render into the cache', () => {
-  test('orders answers by version', () => {
+  test('orders responses by version', () => {
     expect(isNewer(read('5:42'), read('5:41'))).toBe(true);
     expect(isNewer(read('5:41'), read('5:42'))).toBe(false);
     expect(isNewer(read('5:42'), read('5:42'))).toBe(false);
@@ -30,7 +30,7 @@ describe('merging a server render into the cache', () => {
     expect(isNewer(undefined, read('5:41'))).toBe(false);
   });
 
-  test('knows whether an answer has what a node lacks', () => {
+  test('knows whether a response has what a node lacks', () => {
     expect(reaches(read('5:42'), `${history}/5:42`)).toBe(true);
     expect(reaches(read('5:43'), '5:42')).toBe(true);
     expect(reaches(read('5:41'), `${history}/5:42`)).toBe(false);
@@ -38,24 +38,24 @@ describe('merging a server render into the cache', () => {
     expect(reaches(undefined, '5:42')).toBe(false);
   });
 
-  test('knows whether something may have happened since an answer', () => {
+  test('knows whether something may have happened since a response', () => {
     expect(isOlder(read('5:41'), `${history}/5:42`)).toBe(true);
     expect(isOlder(read('5:42'), `${history}/5:42`)).toBe(false);
     expect(isOlder(read('5:43,payments=3:1'), `${history}/5:42,${history}/payments=3:2`)).toBe(true);
-    // Versions of another group or another lineage say nothing about this answer.
+    // Versions of another group or another lineage say nothing about this response.
     expect(isOlder(read('5:41'), `${history}/payments=3:2`)).toBe(false);
     expect(isOlder(read('5:41'), '0123abcd.00000000/5:42')).toBe(false);
     expect(isOlder(undefined, `${history}/5:42`)).toBe(false);
   });
 
-  test('never lets an older answer replace a newer one, whatever the clocks say', () => {
+  test('never lets an older response replace a newer one, whatever the clocks say', () => {
     const browser = cacheWith(read('5:42'), 1000);
     const server = cacheWith(read('5:41'), 9_999_999);
     hydrate(browser, onlyNewer(dehydrate(server), browser, 1001));
     expect(browser.getQueryData(['entry', 'a', 'b'])).toEqual(read('5:42'));
   });
 
-  test('lets a newer answer replace an older one, whatever the clocks say', () => {
+  test('lets a newer response replace an older one, whatever the clocks say', () => {
     const browser = cacheWith(read('5:41'), 9_999_999);
     const server = cacheWith(read('5:42'), 1000);
     hydrate(browser, onlyNewer(dehydrate(server), browser, 5000));

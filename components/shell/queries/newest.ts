@@ -26,7 +26,7 @@ export function metaOf(data: unknown): ShownMeta | undefined {
   return 'meta' in data ? (data as { readonly meta: AnswerMeta }).meta : 'pages' in data ? (data as PagedAnswer).pages[0]?.meta : undefined;
 }
 
-/** Returns the token of the state from which a cached answer was read; null if it has none. */
+/** Returns the token of the state from which a cached response was read; null if it has none. */
 function tokenOf(data: unknown): Token | null {
   const meta = metaOf(data);
   if (meta?.token === null || meta?.token === undefined) return null;
@@ -52,7 +52,7 @@ export function isNewer(a: unknown, b: unknown): boolean {
   return newer;
 }
 
-/** Whether an answer was read from an earlier state than a token names, in some group. */
+/** Whether a response was read from an earlier state than a token names, in some group. */
 export function isOlder(data: unknown, than: string): boolean {
   const [read, wanted] = [tokenOf(data), parseToken(than)];
   return wanted.some(({ group, history, index }) =>
@@ -60,7 +60,7 @@ export function isOlder(data: unknown, than: string): boolean {
   );
 }
 
-/** Whether an answer is at least as new as `required`, which is one element of a token. */
+/** Whether a response is at least as new as `required`, which is one element of a token. */
 export function reaches(data: unknown, required: string): boolean {
   const [token, wanted] = [tokenOf(data), parseToken(required)];
   return token !== null && wanted.every(({ group, index }) => token.some((element) => element.group === group && element.index >= index));

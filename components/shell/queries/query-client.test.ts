@@ -4,7 +4,7 @@ import { createQueryClient } from './query-client.ts';
 
 afterEach(() => onlineManager.setOnline(true));
 
-test('asks and changes at once, whatever the browser thinks of its network', async () => {
+test('runs queries and mutations even if the browser reports that it is offline', async () => {
   onlineManager.setOnline(false);
   const queries = createQueryClient();
   const removed: string[] = [];

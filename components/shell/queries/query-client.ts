@@ -4,7 +4,7 @@ import { retryWhileBehind } from './retry.ts';
 
 const RETRY_MS = 3000;
 
-/** Creates the browser's cache of answers. */
+/** Creates the browser's cache of responses. */
 export function createQueryClient(): QueryClient {
   return new QueryClient({
     defaultOptions: {
@@ -13,7 +13,7 @@ export function createQueryClient(): QueryClient {
         // network. A write must not be delayed until its dialog is closed.
         networkMode: 'always',
         refetchOnReconnect: true,
-        // An answer counts as current for this long, because changes reach the cache by the event stream.
+        // A response counts as current for this long, because changes reach the cache by the event stream.
         staleTime: 30_000,
         retry: retryWhileBehind,
         retryDelay: 50,

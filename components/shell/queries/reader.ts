@@ -2,7 +2,7 @@ import type { CoreClient } from '../../../lib/client/core-client.ts';
 import type { ReadOptions } from '../../../lib/client/types.ts';
 
 /**
- * How queries read: the client, and options such as mode, node and maximum wait. Server and browser each have their own reader and share
+ * How queries read: the client, and options such as mode, node and maximum wait. Server and browser each have their own instance and share
  * the queries.
  */
 export interface Reader {

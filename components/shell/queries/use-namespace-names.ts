@@ -5,7 +5,7 @@ import { useMemo } from 'react';
 import { namespacesQuery } from './namespaces.ts';
 import { useConsole } from '../console-provider.tsx';
 
-/** Returns all namespaces that the reader may read; undefined until the tree has loaded all of them. */
+/** Returns all namespaces that the user may read; undefined until the tree has loaded all of them. */
 export function useNamespaceNames(): readonly string[] | undefined {
   const { reader } = useConsole();
   const { data, hasNextPage } = useInfiniteQuery(namespacesQuery(reader));

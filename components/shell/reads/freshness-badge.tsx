@@ -13,7 +13,7 @@ import { OnDemand } from '../../ui/on-demand.tsx';
 import type { OwnChange } from './own-change.ts';
 import { commitLagText } from './format-freshness.ts';
 
-/** Waiting time in milliseconds from which readers notice a delay. */
+/** Waiting time in milliseconds from which users notice a delay. */
 const NOTICED_MS = 100;
 
 const load = () => import('./freshness-popup.tsx');
@@ -47,7 +47,7 @@ export function FreshnessBadge({ read, own = null }: { readonly read: ShownMeta;
   const { status } = useLive();
   const [replica] = replicas;
   if (replica === undefined) return null;
-  // An answer from several groups is as late and as stale as its worst part.
+  // A response from several groups is as late and as stale as its worst part.
   const waited = Math.max(...replicas.map(({ waitedMs }) => waitedMs ?? 0));
   // The status tells whether the page's own node is still stale. Of another node, only the response is known.
   const staleRead = replicas.find(({ stale, node }) => stale && node !== status?.node);

@@ -8,7 +8,7 @@ import { Popover } from '../../ui/popover.tsx';
 import { lagText } from './format-freshness.ts';
 import { latencyText } from '../../../lib/kernel/duration-text.ts';
 
-/** Popup with everything that is known about the freshness of an answer. */
+/** Popup with everything that is known about the freshness of a response. */
 export function Popup({
   trigger,
   read,
@@ -36,7 +36,7 @@ export function Popup({
   );
 }
 
-/** Part of an answer that one group has contributed. */
+/** Part of a response that one group has contributed. */
 function Replica({ replica, several }: { readonly replica: ReplicaReport; readonly several: boolean }): ReactElement {
   const lag = useLagOf()(replica.node);
   return (

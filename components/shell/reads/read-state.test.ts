@@ -22,7 +22,7 @@ const idle: QueryView = { data: undefined, error: null, failureReason: null, fet
 const firstBehind: FirstFailure = { code: 'version-not-reached', message: '', problem: problem('version-not-reached', true) };
 
 describe('what a page says about a read', () => {
-  test('waits from the first paint on, with what the server was told', () => {
+  test('is waiting from the first paint, with the problem from the server render', () => {
     expect(readState({ ...idle, fetchStatus: 'fetching' }, firstBehind).waiting?.groups?.[0]?.applied).toBe('5:41');
   });
 
@@ -34,7 +34,7 @@ describe('what a page says about a read', () => {
     expect(readState({ ...fetching, failureReason }, null).waiting).toBe(rules);
   });
 
-  test('then says what the browser was told last', () => {
+  test('then reports the latest problem that the browser has received', () => {
     expect(readState({ ...idle, fetchStatus: 'fetching', failureReason: behind('5:40') }, firstBehind).waiting?.groups?.[0]?.applied).toBe(
       '5:40',
     );
@@ -44,20 +44,20 @@ describe('what a page says about a read', () => {
     expect(readState({ ...idle, data: { value: 'new' } }, firstBehind)).toEqual({ waiting: null, failure: null });
   });
 
-  test('says that an older value on the screen is being waited over', () => {
+  test('reports the wait while an older value is on the screen', () => {
     expect(
       readState({ ...idle, data: { value: 'old' }, fetchStatus: 'fetching', failureReason: behind('5:41') }, null).waiting,
     ).not.toBeNull();
   });
 
-  test('says settled failures of the first paint at once, and leaves passing ones to the browser', () => {
+  test('reports permanent failures of the first paint at once, and leaves transient ones to the browser', () => {
     const settled: FirstFailure = { code: 'entry-not-found', message: '', problem: problem('entry-not-found', false) };
     const passing: FirstFailure = { code: 'node-not-ready', message: '', problem: problem('node-not-ready', true) };
     expect(readState({ ...idle, fetchStatus: 'fetching' }, settled).failure?.code).toBe('entry-not-found');
     expect(readState({ ...idle, fetchStatus: 'fetching' }, passing).failure).toBeNull();
   });
 
-  test('says a failure of the browser', () => {
+  test('reports a failure of the browser', () => {
     expect(readState({ ...idle, error: new ConfmanError('forbidden', 'no') }, null).failure?.code).toBe('forbidden');
   });
 });

@@ -11,8 +11,8 @@ export interface FirstFailure {
 
 export interface ReadState {
   /**
-   * Latest answer of a node that has not reached the version that this browser has seen; null if no read is waiting. The node is asked
-   * again and again.
+   * Latest response of a node that has not reached the version that this browser has seen; null if no read is waiting. The read is retried
+   * without limit.
    */
   readonly waiting: Problem | null;
   /** Failure of a read that has ended, or that will not succeed by waiting; null if there is none. */
@@ -28,7 +28,7 @@ export interface QueryView {
 }
 
 /**
- * Returns the state of a read, which a page shows beside its data. Until the browser has an answer to its own first attempt, the server's
+ * Returns the state of a read, which a page shows beside its data. Until the browser has a response to its own first attempt, the server's
  * failure explains why there is no data. Therefore the first render after a refresh already shows that a node is behind.
  */
 export function readState(query: QueryView, first: FirstFailure | null): ReadState {

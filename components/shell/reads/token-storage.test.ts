@@ -20,7 +20,7 @@ function memorySlot(): Slot & { value: string | undefined } {
 
 const tokenIn = (slot: Slot): string | undefined => decodeTokenCookie(slot.read())?.token;
 
-describe('the token kept by a browser', () => {
+describe('the token stored by a browser', () => {
   test('outlives its session object', () => {
     const slot = memorySlot();
     Session.over(tokenStorage([slot])).observe(`${current}/5:42`);
@@ -55,7 +55,7 @@ describe('the token kept by a browser', () => {
     expect(Session.over(tokenStorage([cookie, local])).export().token).toBe(`${current}/5:42`);
   });
 
-  test('starts anew from what cannot be read', () => {
+  test('starts empty if the stored value is unreadable', () => {
     const slot = memorySlot();
     slot.value = '%%%';
     expect(Session.over(tokenStorage([slot])).token).toEqual([]);

@@ -13,7 +13,7 @@ import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
 /** Interval at which the dialog looks for a sign-in in another tab. */
 const POLL_MS = 2_000;
 
-/** Dialog for signing in without leaving the page, if the session has ended while the reader was typing. */
+/** Dialog for signing in without leaving the page, if the session has ended while the user was typing. */
 export function SignInAgain({ open, onDone }: { readonly open: boolean; readonly onDone: () => void }): ReactElement {
   const { session, reader } = useConsole();
   const isLocal = session.issuer === LOCAL_ISSUER;

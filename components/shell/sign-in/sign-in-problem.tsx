@@ -40,7 +40,7 @@ function shownText(fragment: string): string {
 export function SignInProblem({ code }: { readonly code: string }): ReactElement {
   const shown = shownText(useFragment());
   const [copied, setCopied] = useState(false);
-  // Only known texts are shown, because anybody can write an address.
+  // Only known texts are shown, because anybody can craft a URL.
   const { title, help } = PROBLEMS[code] ?? UNKNOWN_PROBLEM;
   const isRefused = code === 'no-access' || code === 'groups-left-out';
   return (

@@ -15,8 +15,8 @@ export interface SignInWhenEndedProps {
 }
 
 /**
- * Asks for a new sign-in if the session has ended during any work, so that nothing that was typed is lost. The question is on top of the
- * open dialog, or on the page if there is none.
+ * Asks for a new sign-in if the session has ended during any work, so that nothing that was typed is lost. The prompt is on top of the open
+ * dialog, or on the page if there is none.
  */
 export function SignInWhenEnded({ hasEnded, onDone, children }: SignInWhenEndedProps): ReactElement {
   const queries = useQueryClient();

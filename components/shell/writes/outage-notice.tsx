@@ -36,7 +36,7 @@ function useOutage(namespaces: readonly string[] = []): string | null {
   return group === undefined ? null : `group ${group} has no leader`;
 }
 
-/** Says before a save that it will fail, unless an error stands above. It disables nothing, because a save outlasts an election. */
+/** Warns that a save will fail, unless an error is shown above. It disables nothing, because a save outlasts an election. */
 export function OutageNotice({ namespaces }: { readonly namespaces?: readonly string[] | undefined }): ReactElement | null {
   const cause = useOutage(namespaces);
   return cause === null ? null : (

@@ -19,7 +19,7 @@ describe('the check of a value while it is typed', () => {
     for (const value of ['True', 'yes', 'true\n', '']) expect(await checkValue('boolean', value), value).not.toBeNull();
   });
 
-  test('says the line and column of a fault', async () => {
+  test('reports the line and column of an error', async () => {
     expect(await checkValue('json', '{\n  "a": 1,\n  "b": x\n}')).toMatchObject({ line: 3, column: 8 });
     expect(await checkValue('json', '{"a": ')).toMatchObject({ line: 1, offset: 6 });
     expect(await checkValue('yaml', 'a: 1\nb: [1,\n')).toMatchObject({ line: 3 });

@@ -94,7 +94,7 @@ export function CodeEditor(props: CodeEditorProps): ReactElement {
       {editor === null ? (
         <textarea
           ref={field}
-          // oxlint-disable-next-line jsx-a11y/no-autofocus -- the reader has asked for this value, and can continue by keyboard
+          // oxlint-disable-next-line jsx-a11y/no-autofocus -- the user has opened this value, and can continue by keyboard
           autoFocus={takesFocus}
           value={value}
           // The field is read-only if the value contains carriage returns, because a text field would change all line ends.

@@ -114,7 +114,7 @@ export class ControlPlane {
     return spawnSync(kubectlProgram(), args, { env, encoding: 'utf8', input: JSON.stringify(input ?? null), maxBuffer: 1 << 28 });
   }
 
-  /** Runs kubectl in the same way. @throws Error if it fails, or has anything to say against it */
+  /** Runs kubectl in the same way. @throws Error if it fails, or prints a warning */
   kubectl(args: readonly string[], input?: object): string {
     const { status, stdout, stderr } = this.try(args, input);
     if (status !== 0 || stderr !== '') throw new Error(`kubectl ${args.join(' ')} ended with ${status}: ${stderr}`);

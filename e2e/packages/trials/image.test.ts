@@ -118,7 +118,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('is a node and the command line in one, for a user who is a number', () => {
+test('is a node and the command line in one, with a numeric user id', () => {
   expect(config()).toMatchObject({ User: String(USER), Entrypoint: ['tini', '--', 'confman'], Cmd: ['node'] });
   expect(must('buildah', inContainer('n1', ['tini', '--', 'confman', '--version']))).toMatch(/^\d+\.\d+\.\d+/);
   expect(must('buildah', inContainer('n1', ['id', '-u']))).toBe(`${USER}\n`);
@@ -139,7 +139,7 @@ test('shows every page of the console', async () => {
   expect(Object.entries(pages).filter(([, fault]) => fault !== '')).toEqual([]);
 });
 
-test('says by its health check whether the process answers', async () => {
+test('reports by its health check whether the process responds', async () => {
   const [, ...check] = config().Healthcheck.Test;
   expect(must('buildah', inContainer('n3', check))).toBe('');
   await end(running[2]!);

@@ -1,6 +1,6 @@
 /**
- * Tries programs of other makers on a cluster, as the manual describes it in `consul.md`, `migration.md`, `access.md` and `monitoring.md`:
- * `npm run test:tools`.
+ * Tries third-party programs on a cluster, as the manual describes it in `consul.md`, `migration.md`, `access.md` and `monitoring.md`: `npm
+ * run test:tools`.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -32,12 +32,12 @@ function put(name: string, content: string): string {
   return path;
 }
 
-/** Programs of other makers get nothing from the environment of the tests but the path. */
+/** Third-party programs get nothing from the environment of the tests but the path. */
 function ownEnv(env: Readonly<Record<string, string>>): NodeJS.ProcessEnv {
   return { PATH: process.env['PATH'], HOME: folder, ...env } as unknown as NodeJS.ProcessEnv;
 }
 
-/** Starts a program that runs until the tests end. What it says is in a file that is named for it. */
+/** Starts a program that runs until the tests end. Its output is in a file that is named for it. */
 function start(program: string, name: string, args: readonly string[], env: Readonly<Record<string, string>> = {}): () => string {
   const said = join(folder, `${name}.log`);
   const log = openSync(said, 'w');
@@ -140,7 +140,7 @@ describe.runIf(vault !== null)('Vault', () => {
     await until('Vault answers', () => ask(['status']) !== '');
   });
 
-  test('gives its secrets away as an import reads them', async () => {
+  test('exports its secrets in a form that an import reads', async () => {
     ask(['kv', 'put', 'secret/shop/db', 'host=db.internal', 'password=a"b$c\nd']);
     put('moved/shop/db.json', ask(['kv', 'get', '-format=json', 'secret/shop/db']));
     const own = { CONFMAN_ENDPOINT: cluster.nodes[0]!.url, CONFMAN_KEY: cluster.adminKey };

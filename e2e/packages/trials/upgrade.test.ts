@@ -28,7 +28,7 @@ let newer = '';
 
 /** Returns the installation of a node. Each node has its own, as if it were on a separate machine. */
 const installation = (node: string): string => join(place.dir, node, 'lib', 'node_modules', '@confman', 'confman');
-/** When the program of a node was put in its place. Its text may be that of the older version, where only comments have changed since. */
+/** When the program of a node was installed. Its text may be that of the older version, where only comments have changed since. */
 const installedAtMs = (node: string): number => statSync(join(installation(node), 'dist', 'node.mjs')).ctimeMs;
 
 async function install(node: string, what: string): Promise<void> {

@@ -22,7 +22,7 @@ export interface Evidence {
   readonly hasPassed: boolean;
   /** Why the latest health check failed. */
   readonly failing: Failure | null;
-  /** The failure that has been judged, until the program recovers. */
+  /** The failure that has led to a verdict, until the program recovers. */
   readonly failed: Failure | null;
   /** Set while a load has taken too long, and may still succeed. */
   readonly overdue: Failure | null;

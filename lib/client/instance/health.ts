@@ -1,4 +1,4 @@
-/** Judges a program by the results of its health check since it last switched to other values. Pure: the time is an argument. */
+/** Evaluates a program by the results of its health check since it last switched to other values. Pure: the time is an argument. */
 import { HEALTH_FAILURES_MAX } from '../../contract/rollouts.ts';
 
 export interface Health<Cause> {

@@ -72,7 +72,7 @@ describe('the supervisor', () => {
     expect(amid.log).toEqual(['250 stop', '250 exit 143']);
   });
 
-  test('tells a program of its files, and leaves it alone when only its environment would change', () => {
+  test('reloads a program when its files change, and leaves it alone when only its environment would change', () => {
     const world = new World({ environment: '1', files: 'a' }, { reloads: true });
     world.want({ environment: '2', files: 'a' });
     world.passTo(1000);

@@ -264,7 +264,7 @@ function adopt<W extends Wanted>(state: Supervisor<W>, options: SupervisorOption
   return andThen(rejected, (after) => adopt(after, options));
 }
 
-/** Asks for the permit, or begins the switch. */
+/** Requests the permit, or begins the switch. */
 function switchToTarget<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
   const { permit, settling, current, evidence } = state;
   const newest = targetOf(state, options);

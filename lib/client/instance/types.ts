@@ -7,7 +7,7 @@ import type { Evidence, EvidenceOptions } from './evidence.ts';
 export interface SupervisorOptions extends DebounceOptions, EvidenceOptions {
   /** Whether the program can be started and stopped. */
   readonly starts: boolean;
-  /** Whether the program can be told that its files have changed. */
+  /** Whether the program can be notified that its files have changed. */
   readonly reloads: boolean;
   /** Time that the old program has to end after its stop signal. */
   readonly graceMs: number;

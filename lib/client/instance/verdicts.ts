@@ -1,4 +1,4 @@
-/** The transitions of the machine in `machine.ts` that judge values: they work, or they fail. */
+/** The transitions of the machine in `machine.ts` that evaluate values: they work, or they fail. */
 import { type Evidence, checked, failureIn, loaded, mayReachOldProcess } from './evidence.ts';
 import type { Failure } from '../../contract/instances.ts';
 import type { Step, Supervisor, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';

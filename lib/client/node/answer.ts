@@ -1,4 +1,4 @@
-/** Converts the answers of Node's HTTP clients into the type that `lib/client` expects. */
+/** Converts the responses of Node's HTTP clients into the type that `lib/client` expects. */
 import type { Readable } from 'node:stream';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { FetchAnswer } from '../fetch.ts';

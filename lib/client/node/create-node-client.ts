@@ -1,4 +1,4 @@
-/** The client for Node.js. It reuses connections, and can keep the last answers in a file for times when the cluster is down. */
+/** The client for Node.js. It reuses connections, and can cache the last responses in a file for times when the cluster is down. */
 import { hostname } from 'node:os';
 import { ConfmanClient } from '../create-client.ts';
 import { Exchange } from '../exchange.ts';
@@ -8,7 +8,7 @@ import { undiciFetch } from './undici-fetch.ts';
 import type { ClientOptions, CloseOptions, Notice } from '../types.ts';
 
 export interface NodeClientOptions extends Omit<ClientOptions, 'fetch' | 'cache'> {
-  /** File that keeps the last answers (mode 0600). Answers from it are marked `fromCache`. */
+  /** File that caches the last responses (mode 0600). Responses from it are marked `fromCache`. */
   readonly lastKnownGoodFile?: string | undefined;
   readonly lastKnownGoodBytesMax?: number | undefined;
   /**
@@ -24,7 +24,7 @@ export interface NodeClientOptions extends Omit<ClientOptions, 'fetch' | 'cache'
 
 export interface NodeClient {
   readonly client: ConfmanClient;
-  /** Closes the views and connections, and writes the file of last answers. */
+  /** Closes the views and connections, and writes the last-known-good file. */
   close(options?: CloseOptions): Promise<void>;
 }
 

@@ -45,7 +45,7 @@ describe.each([
     expect([answer.status, answer.headers.get('location')]).toEqual([307, '/elsewhere']);
   });
 
-  test('streams a body, and lets go of it', async () => {
+  test('streams a body, and cancels it', async () => {
     let closed: () => void = () => undefined;
     const gone = new Promise<void>((resolve) => {
       closed = resolve;

@@ -23,7 +23,7 @@ afterEach(() => {
 const kept = (path: string, body = '{}'): KeptAnswer => ({ path, body, version: '1:1', token: `${history}/1:1`, etag: null, atMs: 1000 });
 
 describe('the file', () => {
-  test('gives back after a restart what was kept, to its owner only', async () => {
+  test('returns cached responses after a restart, and is readable by its owner only', async () => {
     const first = new LastKnownGood({ file, scope: 'key' });
     await first.store(kept('/a', '{"ü":1}'));
     first.flush();
@@ -58,7 +58,7 @@ describe('the file', () => {
     expect(await cache.load('/9')).not.toBeNull();
   });
 
-  test('never fails the read that it was to keep', async () => {
+  test('never fails the read that it caches', async () => {
     const errors: unknown[] = [];
     const cache = new LastKnownGood({ file: join(dir, 'lkg.json', 'below-a-file'), scope: 'key', onError: (error) => errors.push(error) });
     writeFileSync(file, '');
@@ -89,7 +89,7 @@ describe('a client with the file', () => {
     await server.stop();
   });
 
-  test('starts while the cluster is down, and says that and how old its answers are', async () => {
+  test('starts while the cluster is down, and marks its responses as cached, with their age', async () => {
     const options = { endpoints: [server.url], key: 'confman_x', lastKnownGoodFile: file };
     const running = createNodeClient(options);
     expect((await running.client.config.get('app', 'k')).meta).toMatchObject({ fromCache: false, ageMs: 0 });
@@ -107,12 +107,12 @@ describe('a client with the file', () => {
     server = await ScriptedServer.start();
   });
 
-  test('shows the token that stands in its file at that moment, and keeps answers while it is exchanged', async () => {
+  test('sends the current token from its file, and keeps cached responses when the token rotates', async () => {
     const tokenFile = join(dir, 'token');
     writeFileSync(tokenFile, 'one.two.three\n');
     vi.stubEnv('CONFMAN_TOKEN_FILE', tokenFile);
     const options = { endpoints: [server.url], lastKnownGoodFile: file };
-    // This client has the default time limits, so that the server and not the file answers both reads.
+    // This client has the default time limits, so that the server and not the file serves both reads.
     const running = createNodeClient(options);
     await running.client.config.get('app', 'k');
     writeFileSync(tokenFile, 'four.five.six');
@@ -141,7 +141,7 @@ describe('a client with the file', () => {
     expect(warnings).toHaveBeenCalledWith(message, { type: 'ConfmanWarning', code: 'CONFMAN_FILE_FAILED' });
   });
 
-  test('never answers from it where the caller wants certainty, nor after a write, nor when the cluster says no', async () => {
+  test('never serves from it if the caller demands freshness, after a write, or when the cluster refuses', async () => {
     const cache = new LastKnownGood({ file, scope: '' });
     const client = createClient({ endpoints: [server.url], cache, retry: { attemptsMax: 1 } });
     await client.config.get('app', 'k');
@@ -155,12 +155,12 @@ describe('a client with the file', () => {
     expect((await client.config.get('app', 'k')).meta.fromCache).toBe(true);
     await expect(client.config.get('app', 'k', { consistency: 'linearizable' })).rejects.toMatchObject({ code: 'no-leader' });
     await expect(client.config.get('app', 'k', { minVersion: '1:1' })).rejects.toMatchObject({ code: 'no-leader' });
-    // The write may have taken effect, so the kept answer may be wrong now.
+    // The write may have taken effect, so the cached response may be wrong now.
     await expect(client.config.put('app', 'k', { value: 'y' })).rejects.toMatchObject({ code: 'no-leader' });
     await expect(client.config.get('app', 'k')).rejects.toMatchObject({ code: 'no-leader' });
   });
 
-  test('keeps nothing that was read beside a write of its own, and what came late all the same', async () => {
+  test('caches nothing that was read during its own write, but does cache a late response', async () => {
     const cache = new LastKnownGood({ file, scope: '' });
     const client = createClient({ endpoints: [server.url], cache });
     let answerRead: () => void = () => undefined;
@@ -176,7 +176,7 @@ describe('a client with the file', () => {
     answerRead();
     await reading;
     expect(await cache.load('/api/v1/namespaces/app/config/k')).toBeNull();
-    // The first request gets no answer. It is repeated, because no answer is kept.
+    // The first request gets no response. It is retried, because nothing is cached.
     const asked = server.asked.length;
     server.script((_, number) => (number === asked + 1 ? { handle: () => undefined } : versioned(`${history}/1:1`, entry)));
     await createClient({ endpoints: [server.url], cache, timeouts: { beforeCacheMs: 20 } }).config.get('app', 'k');

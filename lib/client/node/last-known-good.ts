@@ -1,7 +1,7 @@
 /**
- * The last-known-good file. It contains the last answers of the cluster, so that a service can start while the cluster is down.
+ * The last-known-good file. It contains the last responses of the cluster, so that a service can start while the cluster is down.
  *
- * The file is a JSON document with a header, the kept answers (least recently used first), and a checksum over them. It is written as a
+ * The file is a JSON document with a header, the cached responses (least recently used first), and a checksum over them. It is written as a
  * whole, a short time after a change. If it is damaged, or belongs to another key or cluster, it counts as empty.
  */
 import { createHash } from 'node:crypto';
@@ -11,11 +11,11 @@ import type { AnswerCache, KeptAnswer } from '../cache.ts';
 export interface LastKnownGoodOptions {
   readonly file: string;
   /**
-   * Identity for which the answers were given: the API key, and everything else that decides what may be read. The file contains only its
+   * Identity for which the responses were given: the API key, and everything else that decides what may be read. The file contains only its
    * hash.
    */
   readonly scope: string;
-  /** Largest total size of the answers in the file. The least recently used ones are removed first. */
+  /** Largest total size of the responses in the file. The least recently used ones are removed first. */
   readonly bytesMax?: number | undefined;
   /** Time between a change and writing the file. */
   readonly delayMs?: number | undefined;
@@ -26,7 +26,7 @@ export interface LastKnownGoodOptions {
 
 interface Kept {
   readonly answer: KeptAnswer;
-  /** Size of the answer in the file. */
+  /** Size of the response in the file. */
   readonly bytes: number;
 }
 
@@ -36,7 +36,7 @@ const bytesMaxDefault = 64 * 1024 * 1024;
 export class LastKnownGood implements AnswerCache {
   #options: LastKnownGoodOptions;
   readonly #bytesMax: number;
-  /** Answers by path, least recently used first. */
+  /** Responses by path, least recently used first. */
   readonly #kept = new Map<string, Kept>();
   #bytes = 0;
   #timer: NodeJS.Timeout | null = null;
@@ -60,7 +60,7 @@ export class LastKnownGood implements AnswerCache {
   drop(pathPrefix: string, only: (path: string) => boolean = () => true): Promise<void> {
     const paths = [...this.#kept.keys()].filter((path) => path.startsWith(pathPrefix) && only(path));
     for (const path of paths) this.#forget(path);
-    // The file is written at once, because after a crash it must not contain answers that a write has changed.
+    // The file is written at once, because after a crash it must not contain responses that a write has changed.
     if (paths.length > 0) this.flush();
     return Promise.resolve();
   }
@@ -76,7 +76,7 @@ export class LastKnownGood implements AnswerCache {
     }
   }
 
-  /** Continues in another file and scope with the answers so far, after a rotation of the credential. */
+  /** Continues in another file and scope with the responses so far, after a rotation of the credential. */
   moveTo(file: string, scope: string): void {
     this.#options = { ...this.#options, file, scope };
     if (this.#kept.size > 0) this.flush();
@@ -134,7 +134,7 @@ export class LastKnownGood implements AnswerCache {
 
 /**
  * Whether another version of Confman wrote the file, in a format that this one cannot read. This is reported, so that the owner knows why
- * the answers are missing.
+ * the responses are missing.
  */
 function isOtherFormat(header: unknown): boolean {
   return typeof header === 'object' && header !== null && 'format' in header && header.format !== format;

@@ -10,7 +10,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-test('creates what is missing, and says where that began', () => {
+test('creates the missing directories, and returns the first of them', () => {
   const path = join(folder, 'a', 'b', 'c');
   expect(makeDirectory(path, 0o700)).toBe(join(folder, 'a'));
   expect(statSync(path).mode & 0o777).toBe(0o700);

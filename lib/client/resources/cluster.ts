@@ -36,7 +36,7 @@ export class Cluster {
     this.#exchange = exchange;
   }
 
-  /** Returns the status of the whole cluster as the answering node sees it. */
+  /** Returns the status of the whole cluster as the responding node sees it. */
   async status(options: ReadOptions = {}): Promise<Answer<ClusterStatus>> {
     return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/cluster', options, expects: 'nodes' });
   }
@@ -152,7 +152,7 @@ export class Keys {
     );
   }
 
-  /** Creates a key. Only this answer contains the secret. It is null if the answer repeats an earlier one. */
+  /** Creates a key. Only this response contains the secret, which is null if the response is a replay. */
   async create(body: CreateKeyRequest, options: WriteOptions = {}): Promise<Answer<CreateKeyAnswer>> {
     return this.#exchange.call({ kind: 'write', method: 'POST', path: '/api/v1/keys', body, options, expects: 'role', repeatable: 'key' });
   }
@@ -183,7 +183,7 @@ export class Keys {
 }
 
 /**
- * Methods of `/lab`: fault injection, if the nodes were started with it. They affect the node that answers, which the option `node` can
+ * Methods of `/lab`: fault injection, if the nodes were started with it. They affect the node that responds, which the option `node` can
  * name.
  */
 export class Lab {

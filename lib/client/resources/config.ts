@@ -75,7 +75,8 @@ export class Config {
   }
 
   /**
-   * Returns a kept revision. A revision that deleted the key has no value; `revision-not-found` (404) means that the revision is not kept.
+   * Returns a retained revision. A revision that deleted the key has no value; `revision-not-found` (404) means that the revision is not
+   * retained.
    */
   async getRevision(namespace: string, key: string, revision: number, options: ReadOptions = {}): Promise<Answer<Revision>> {
     return this.#exchange.call({
@@ -142,7 +143,7 @@ export class Config {
     });
   }
 
-  /** Lists the kept revisions of a key, newest first. */
+  /** Lists the retained revisions of a key, newest first. */
   history(namespace: string, key: string, options: ReadOptions & PageOptions = {}): Listing<Revision, History> {
     const { limit } = options;
     return new Listing(

@@ -140,7 +140,7 @@ export class OwnKeys {
     return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/session/keys', options, expects: 'items' });
   }
 
-  /** Creates a key. Only this answer contains the secret. It is null if the answer repeats an earlier one. */
+  /** Creates a key. Only this response contains the secret, which is null if the response is a replay. */
   async create(body: CreateOwnKeyRequest, options: WriteOptions = {}): Promise<Answer<CreateKeyAnswer>> {
     return this.#exchange.call({
       kind: 'write',

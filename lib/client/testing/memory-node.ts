@@ -1,4 +1,4 @@
-/** A node with one namespace behind an in-memory `fetch`, for tests of views with fake timers. It records what a client tells it. */
+/** A node with one namespace behind an in-memory `fetch`, for tests of views with fake timers. It records what a client sends. */
 import { CONTAINS_HEADER, type PermitState, isAvailability } from '../../contract/restarts.ts';
 import type { ReportReaderRequest } from '../../contract/schemas/readers.ts';
 import type { PermitRequest } from '../../contract/schemas/restarts.ts';

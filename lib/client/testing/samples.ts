@@ -1,7 +1,7 @@
 /** Samples and helpers for tests of calls. */
 import { ConfmanError } from '../errors.ts';
 
-/** An entry in the form of a node's answer. */
+/** An entry in the form of a node's response. */
 export const entry = {
   namespace: 'app',
   key: 'db/url',

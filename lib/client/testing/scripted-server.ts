@@ -1,4 +1,4 @@
-/** An HTTP server for tests. It answers according to a script, and records the requests. */
+/** An HTTP server for tests. It responds according to a script, and records the requests. */
 import { type IncomingHttpHeaders, type Server, type ServerResponse, createServer } from 'node:http';
 import { PROBLEMS, type ProblemCode, problemType } from '../../contract/problems.ts';
 import type { AddressInfo } from 'node:net';
@@ -14,9 +14,9 @@ export interface Asked {
 export interface Scripted {
   readonly status?: number;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Body of the answer, sent as JSON unless it is a string. */
+  /** Body of the response, sent as JSON unless it is a string. */
   readonly body?: unknown;
-  /** Handles the response instead of the script, for example to delay the answer, cut it off, or stream it. */
+  /** Handles the response instead of the script, for example to delay it, cut it off, or stream it. */
   readonly handle?: (response: ServerResponse) => void;
 }
 
@@ -81,7 +81,7 @@ export class ScriptedServer {
   }
 }
 
-/** Returns an answer with a problem document. */
+/** Returns a response with a problem document. */
 export function problem(
   code: ProblemCode,
   extra: Readonly<Record<string, unknown>> = {},
@@ -91,7 +91,7 @@ export function problem(
   return { status, headers, body: { type: problemType(code), title, status, detail: '', instance: 'r-1', code, retryable, ...extra } };
 }
 
-/** Returns an answer with a version, as all answers of the API have. */
+/** Returns a response with a version, as all responses of the API have. */
 export function versioned(token: string, body: unknown, headers: Readonly<Record<string, string>> = {}): Scripted {
   return { headers: { 'x-confman-token': token, 'x-confman-version': token.replaceAll(/[0-9a-f.]+\//g, ''), ...headers }, body };
 }

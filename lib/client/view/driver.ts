@@ -54,7 +54,7 @@ export class ViewDriver {
   #opening: { readonly resolve: () => void; readonly reject: (error: unknown) => void } | null = null;
   /** The latest call of `apply`, until it settles. */
   #call: Call | null = null;
-  /** Resolves when the machine has judged a shutdown; null until `leave`. */
+  /** Resolves when the machine has evaluated a shutdown; null until `leave`. */
   #left: Promise<void> | null = null;
   #onLeft: (() => void) | null = null;
 

@@ -1,4 +1,4 @@
-/** What a view tells the cluster about itself as an instance of rollouts. */
+/** What a view reports to the cluster about itself as an instance of rollouts. */
 import { PROCESS_HEADER, SERVICE_HEADER, TRAITS_HEADER, type Trait } from '../../contract/instances.ts';
 import { INSTANCE_HEADER } from '../../contract/rollouts.ts';
 import type { Exchange } from '../exchange.ts';

@@ -121,7 +121,7 @@ export class Layers {
     return this.#tokens(this.#shown).complete;
   }
 
-  /** An agent asks at every read, so the result is kept until a layer advances. */
+  /** An agent needs this at every read, so the result is cached until a layer advances. */
   #tokens(shown: Snapshot): Tokens {
     const heads = this.#barrier === null ? this.#all.map(({ state }) => state.head.token) : [completeUpTo(shown)];
     const of = [shown.token, ...heads].join(' ');
@@ -342,7 +342,7 @@ export class Layers {
     const idle = this.#all.find(
       ({ candidate }) => candidate.id !== null && isWithoutEffect(snapshots, candidate.snapshot(), candidate.keys),
     );
-    // That comes back here.
+    // Declining is itself a change, which calls this method again.
     if (idle !== undefined) return idle.candidate.decline(idle.candidate.id ?? '', 'unaffected');
     this.#switchTo(this.#merged());
   }

@@ -1,4 +1,4 @@
-/** Tells the cluster which version of a namespace the program uses. */
+/** Reports to the cluster which version of a namespace the program uses. */
 import { isConfmanError } from '../errors.ts';
 import type { Exchange } from '../exchange.ts';
 import { type ReaderUsage, Readers } from '../resources/readers.ts';

@@ -116,7 +116,7 @@ export class SnapshotSource {
     return this.#options.restricted;
   }
 
-  /** The header with which a node tells when the sources are others; undefined for a layer that follows none. */
+  /** The header that lets a node report a change of the sources; undefined for a layer that follows none. */
   get linkHeaders(): Readonly<Record<string, string>> | undefined {
     return this.via !== undefined || this.#options.inherit === false ? undefined : { [INHERITS_HEADER]: formatSources(this.#inherits) };
   }
@@ -240,7 +240,10 @@ export class SnapshotSource {
     return sources;
   }
 
-  /** Reads a later snapshot, which is empty if the namespace has been deleted. @param links what the stream has said of other sources */
+  /**
+   * Reads a later snapshot, which is empty if the namespace has been deleted. @param links the new sources, if the stream has reported a
+   * change
+   */
   async relist(signal: AbortSignal, links?: Links): Promise<Loaded> {
     try {
       // A running view catches up all its layers before it shows other links.

@@ -74,7 +74,7 @@ export class Trial {
   /** Retries a final report until the cluster has committed or refused it. */
   async finish(report: TrialReport<FinalStatus>, signal: AbortSignal): Promise<void> {
     const { environment, retry } = this.#parts.exchange;
-    // The cluster judges an instance that leaves by its last live report.
+    // The cluster evaluates an instance that leaves by its last live report.
     if (report.status === 'left' && this.#hasReportedFailure && this.#failure === null) await this.#report(signal);
     for (let failures = 0; !(await this.#send(report, signal)) && !signal.aborted; failures++) {
       const delayMs = pauseBefore(failures, retry, null, () => environment.random());

@@ -251,7 +251,7 @@ describe('last known good', () => {
 });
 
 describe('an apply that does not settle', () => {
-  test('is told of a rollback, and delays later states for a minute', async () => {
+  test('is notified of a rollback, and delays later states for a minute', async () => {
     const signals: AbortSignal[] = [];
     await open({ apply: (_, { signal }) => void signals.push(signal) });
     await offer('stuck');
@@ -357,7 +357,7 @@ describe('fallback', () => {
     expect([applied, saved(), view.stale]).toEqual([['good', 'bad', 'good', 'fix', 'good', 'fixed', 'fixed'], 'fixed', false]);
   });
 
-  test('tells an earlier release the version in use', async () => {
+  test('reports the version in use to an earlier release', async () => {
     node.isReleased = true;
     await open({ fallback: true });
     node.reports.length = 0;

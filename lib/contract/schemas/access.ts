@@ -64,7 +64,7 @@ export const SignInRequest = z
   .meta({ id: 'SignInRequest' });
 export type SignInRequest = z.infer<typeof SignInRequest>;
 
-/** The signed-in caller and the node that answers. `via` is how the caller signed in. */
+/** The signed-in caller and the node that responds. `via` is how the caller signed in. */
 export const Session = z
   .object({
     actor: z.object({ id: z.string(), name: z.string(), kind: z.enum(ACTOR_KINDS) }),

@@ -75,8 +75,8 @@ export const WatchBookmark = z
 export type WatchBookmark = z.infer<typeof WatchBookmark>;
 
 /**
- * Data of the event `compacted`, the last one of its stream. Changes before `oldest` are no longer kept. List the entries again, and watch
- * from there.
+ * Data of the event `compacted`, the last one of its stream. Changes before `oldest` are no longer retained. List the entries again, and
+ * watch from there.
  */
 export const WatchCompacted = z
   .object({

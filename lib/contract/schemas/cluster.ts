@@ -147,7 +147,7 @@ export type RemoveMemberAnswer = z.infer<typeof RemoveMemberAnswer>;
 const hex = (chars: number): z.ZodString => z.string().regex(new RegExp(`^[0-9a-f]{${chars}}$`), `expected ${chars} hexadecimal digits`);
 
 /**
- * Request of a node that wants to join. It proves that the node knows the cluster secret, and the answer contains the same proof for the
+ * Request of a node that wants to join. It proves that the node knows the cluster secret, and the response contains the same proof for the
  * other side.
  */
 export const JoinRequest = z

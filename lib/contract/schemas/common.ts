@@ -104,7 +104,7 @@ export const Value = validated(
 export const EntryType = z.enum(ENTRY_TYPES).meta({ id: 'EntryType', description: 'Type of the value; the value must be valid for it' });
 export const Role = z.enum(ROLES).meta({ id: 'Role', description: 'viewer reads, editor also writes entries, admin does everything' });
 
-/** Version token of a change, as it is in answers. */
+/** Version token of a change, as it appears in responses. */
 export const Version = z.string().meta({
   description: 'Version token {term}:{index}, with {group}= in front where the group is not default',
   examples: ['5:42', 'payments=3:17'],

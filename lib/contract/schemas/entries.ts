@@ -120,13 +120,13 @@ export const PutEntryRequest = z
   .meta({ id: 'PutEntryRequest' });
 export type PutEntryRequest = z.infer<typeof PutEntryRequest>;
 
-/** Answer to a PUT or a restore: the new state of the entry, without its value, and the revision that it replaced. */
+/** Response to a PUT or a restore: the new state of the entry, without its value, and the revision that it replaced. */
 export const WriteAnswer = z
   .object({ ...entryFields, created: z.boolean(), previousRevision: z.int().nullable(), namespaceCreated: z.boolean() })
   .meta({ id: 'WriteAnswer' });
 export type WriteAnswer = z.infer<typeof WriteAnswer>;
 
-/** Answer to a dry run: what the PUT would do in the state that was read. */
+/** Resolved values that the write of a dry run would change. */
 const DryRunResolved = z.array(OriginChange).optional().meta({ description: 'If the namespace inherits values' });
 
 export const DryRunAnswer = z

@@ -20,7 +20,7 @@ export const ProblemDetailError = z
   .meta({ id: 'ProblemDetailError' });
 export type ProblemDetailError = z.infer<typeof ProblemDetailError>;
 
-/** The state of a group that did not reach the demanded version (`version-not-reached`). */
+/** The state of a group that did not reach the required version (`version-not-reached`). */
 export const WaitReport = z
   .object({
     group: z.string(),

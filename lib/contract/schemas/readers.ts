@@ -1,4 +1,4 @@
-/** Schemas of readers: programs that follow a namespace, and the version that each has reached. */
+/** Schemas of subscribers, which the API calls readers: programs that follow a namespace, and the version that each has reached. */
 import * as z from 'zod';
 import { KeyName, NamespaceName, Version } from './common.ts';
 import { InstanceFailure, RolloutId } from './rollouts.ts';

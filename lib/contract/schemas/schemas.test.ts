@@ -23,25 +23,25 @@ describe('requests', () => {
     expect(issuesOf(PutEntryRequest, {})[0]).toMatch(/^value: /);
   });
 
-  test('bound a batch', () => {
+  test('limit the size of a batch', () => {
     expect(issuesOf(BatchRequest, operations(128))).toEqual([]);
     expect(issuesOf(BatchRequest, operations(129))[0]).toMatch(/at most 128/);
     expect(issuesOf(BatchRequest, operations(0))[0]).toMatch(/at least one/);
   });
 
-  test('say which name is outside the rules', () => {
+  test('report which name is invalid', () => {
     expect(issuesOf(BatchRequest, { operations: [{ op: 'delete', key: '../x' }] })[0]).toMatch(
       /^operations\/0\/key: a key may not have the segment/,
     );
   });
 
-  test('take limits from 1 to 1000 only', () => {
+  test('accept limits from 1 to 1000 only', () => {
     for (const good of ['1', '100', '1000']) expect(Limit.parse(good)).toBe(Number(good));
     expect(Limit.parse(undefined)).toBe(100);
     for (const bad of ['0', '1001', '-1', '1.5', '1e2', '', ' 1', '01', 'all']) expect(Limit.safeParse(bad).success).toBe(false);
   });
 
-  test('refuse what is no time', () => {
+  test('refuse an invalid time', () => {
     expect(AuditQuery.safeParse({ from: '2026-03-01T12:00:00Z' }).success).toBe(true);
     expect(AuditQuery.safeParse({ from: 'yesterday' }).success).toBe(false);
     expect(AuditQuery.safeParse({ fron: '2026-03-01T12:00:00Z' }).success).toBe(false);

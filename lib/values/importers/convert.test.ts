@@ -39,7 +39,7 @@ describe('settings of another system', () => {
     });
   });
 
-  test('part after as many segments as are asked for, below the namespace that is asked for', async () => {
+  test('are split after the requested number of segments, below the requested namespace', async () => {
     const { entries, refused } = await move('consul', [file('kv.json', consul)], { split: 2, namespace: 'moved' });
     expect(entries).toEqual([['moved/config/shop', 'db/host', 'db.internal']]);
     expect(refused).toEqual(['raw/bytes', 'config/shop,prod/db', 'top']);
@@ -50,7 +50,7 @@ describe('settings of another system', () => {
     ]);
   });
 
-  test('of etcd have their empty values, and a part of them is refused', async () => {
+  test('of etcd keep their empty values, and a partial listing is refused', async () => {
     const kvs = [{ key: base64('/shop/db'), value: base64('db') }, { key: base64('shop/none') }];
     const answer = { header: { revision: 7 }, kvs, count: 2 };
     expect((await move('etcd', [file('a.json', JSON.stringify(answer))])).entries).toEqual([
@@ -137,7 +137,7 @@ describe('settings of another system', () => {
     expect([moved.skipped, moved.refused]).toEqual([['A'], []]);
   });
 
-  test('of Apollo lose what says nothing from their namespace', async () => {
+  test('of Apollo omit default names from their namespace', async () => {
     const archive = zip({
       'ann/shop/app.metadata': '{}',
       'shop+application.appnamespace.metadata': '{}',

@@ -107,7 +107,7 @@ function vaultFile(file: SourceFile): Found {
   return readVault(textOf(file), file.path.replace(/\.json$/i, ''));
 }
 
-/** Reads one secret of a folder. One that cannot be read is refused by its name, so that the others can be taken over. */
+/** Reads one secret of a folder. One that cannot be read is refused by its name, so that the others can be imported. */
 function oneOfMany(file: SourceFile): Found {
   try {
     return vaultFile(file);

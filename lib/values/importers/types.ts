@@ -10,7 +10,7 @@ export interface SourceFile {
 
 /** A setting of another system. */
 export interface FoundSetting extends Omit<ParsedEntry, 'key' | 'type'> {
-  /** Original place of the setting, for messages. */
+  /** Original location of the setting, for messages. */
   readonly at: string;
   /** Path of the setting; it is divided into namespace and key later. */
   readonly path: string;
@@ -30,7 +30,7 @@ export interface Found {
   readonly settings: readonly FoundSetting[];
   /** Parts of the source that are not settings, and why. */
   readonly skipped: readonly Remark[];
-  /** Settings that cannot be taken over, and why. */
+  /** Settings that cannot be imported, and why. */
   readonly refused: readonly Remark[];
 }
 

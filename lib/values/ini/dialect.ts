@@ -14,7 +14,7 @@ export interface Setting {
 export interface Precedence {
   /** Identifies the option that a setting sets, once for each kind of program that reads it. */
   readonly options: (path: readonly string[]) => readonly string[];
-  /** Whether a setting reads a file at its place, which may set any option. */
+  /** Whether a setting reads a file at its position, which may set any option. */
   readonly isInclude: (path: readonly string[]) => boolean;
 }
 

@@ -8,7 +8,7 @@ export interface CompiledSchema {
   readonly lookup: Record<string, Schema | boolean>;
 }
 
-/** A remark about the place in a schema that a JSON Pointer names. */
+/** A remark about the location in a schema that a JSON Pointer names. */
 export interface SchemaNote {
   readonly pointer: string;
   readonly detail: string;
@@ -143,7 +143,7 @@ function referenceErrorOf(compiled: CompiledSchema, schema: Schema): string | nu
 function lintCompiled(compiled: CompiledSchema): SchemaLint {
   const { errors, warnings }: SchemaLint = { errors: [], warnings: [] };
   const seen = new Set<unknown>();
-  // References may lead below unknown keywords. They come last, so that every other subschema is named by its own place.
+  // References may lead below unknown keywords. They come last, so that every other subschema is named by its own location.
   const roots: [string, unknown][] = [['', compiled.schema]];
   const visit = (at: string, schema: unknown): void => {
     if (typeof schema === 'boolean' || seen.has(schema)) return;

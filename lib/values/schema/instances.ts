@@ -104,7 +104,7 @@ export function instancesOf(type: EntryType, value: string): readonly Instance[]
   return instances.length > 0 ? instances : [plainInstance(null)];
 }
 
-/** A number of a document that is validated as another one. */
+/** A number in a document that is rounded before it is validated. */
 interface Inexact {
   readonly offset: number;
   readonly rounded: number;

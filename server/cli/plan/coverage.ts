@@ -1,4 +1,4 @@
-/** The keys about which a source has a say: those that it has, and with `--prune` those that it lacks. */
+/** The keys that a source manages: those that it has, and with `--prune` those that it lacks. */
 import * as z from 'zod';
 
 export const SavedCoverage = z.strictObject({
@@ -7,7 +7,7 @@ export const SavedCoverage = z.strictObject({
   prunes: z.boolean(),
   /** All namespaces below this one are pruned, also those that do not exist yet. */
   prefix: z.string().nullable(),
-  /** Entries that pruning has spared. A saved plan has no `.confmanignore` to ask. */
+  /** Entries that pruning has spared. A saved plan has no `.confmanignore` to consult. */
   spared: z.array(z.strictObject({ namespace: z.string(), keys: z.array(z.string()) })),
 });
 export type SavedCoverage = z.infer<typeof SavedCoverage>;

@@ -49,7 +49,7 @@ export interface Plan {
   readonly namespaces: Map<string, PlannedNamespace>;
   /** Sorted by namespace; within each, deletions come last. */
   readonly changes: Change[];
-  /** Number of entries that already have the wanted value. */
+  /** Number of entries that already have the desired value. */
   equal: number;
   readonly refused: Refused[];
   readonly notes: Note[];

@@ -140,7 +140,7 @@ function entriesSuite(bed: Bed, target: CliTarget): void {
     expect(await succeed(bed, ['get', namespace, 'mode', '--min-version', version])).toBe('x');
   });
 
-  test('keeps revisions, shows them, and brings them back', async () => {
+  test('keeps revisions, shows them, and restores them', async () => {
     await succeed(bed, ['put', namespace, 'h', '{"a":1}', '--type', 'json', '-m', 'first']);
     await succeed(bed, ['put', namespace, 'h', '{"a":2}']);
     expect((await json<readonly { readonly value: string }[]>(bed, ['history', namespace, 'h'])).map(({ value }) => value)).toEqual([
@@ -185,7 +185,7 @@ function entriesSuite(bed: Bed, target: CliTarget): void {
     expect(seen).toMatch(/put \S+ ticking revision \d+ = \d+ {2}by /);
   });
 
-  test('ends as each kind of failure asks for', async () => {
+  test('exits with the code of each kind of failure', async () => {
     expect((await bed.run(['get', namespace, 'absent'])).code).toBe(3);
     expect((await bed.run(['get', namespace, 'absent'], { env: { CONFMAN_KEY: 'confman_nobodys-key-0123456789' } })).code).toBe(6);
     expect((await bed.run(['put', namespace, 'k', '{', '--type', 'json'])).code).toBe(1);

@@ -1,6 +1,6 @@
 /**
  * Several groups in memory, for tests of moves. Each has a log, and replicas that lag behind. The test decides whether a proposal is
- * committed and whether its answer arrives. There is no Raft: a log only grows, as a correct one does.
+ * committed and whether its response arrives. There is no Raft: a log only grows, as a correct one does.
  */
 import { encodeCommand } from '../../state/codec.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';

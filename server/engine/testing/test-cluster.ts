@@ -1,6 +1,6 @@
 /**
  * The logs that all replicas of a test cluster share. An entry is committed when it is proposed, and every replica applies it unless
- * applying is held there.
+ * applying is paused there.
  */
 import { FIRST_KEY_ID } from '../../../lib/contract/names.ts';
 import { hashSecret } from '../../auth/secret.ts';
@@ -37,17 +37,17 @@ export class TestCluster {
   readonly engines: readonly TestEngine[];
   /** Name of the leader, or null. */
   leader: string | null;
-  /** Whether a quorum confirms the leader's answers. */
+  /** Whether a quorum confirms the leader's read index. */
   quorum = true;
   /** Fates of the next proposals, in order. Proposals after them are committed. */
   readonly fates: ProposalFate[] = [];
   /** Names of nodes that no other node reaches. */
   readonly cut = new Set<string>();
-  /** Names of nodes whose answers to relayed requests are lost. */
+  /** Names of nodes whose responses to relayed requests are lost. */
   readonly mute = new Set<string>();
-  /** Number of questions for the read index, answered or not. */
+  /** Number of read index requests, including those without a response. */
   questions = 0;
-  /** Delays answers about the read index until it resolves. */
+  /** Delays read index responses until it resolves. */
   answersHeld: Promise<void> | null = null;
   #term: number;
   readonly #clock = new HybridClock();

@@ -1,4 +1,4 @@
-/** One replica of a test cluster behind the engine port. */
+/** One replica of a test cluster, as an `Engine`. */
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import type { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
@@ -77,14 +77,14 @@ export class TestEngine implements Engine {
     this.lab = lab ? { state: () => Promise.resolve(this.#labState()), set: (change) => Promise.resolve(this.#setLab(change)) } : null;
   }
 
-  /** Holds or resumes applying, to imitate a slow follower. */
+  /** Pauses or resumes applying, to imitate a slow follower. */
   holdApply(held: boolean, group = GROUP): void {
     if (held) this.#held.add(group);
     else this.#held.delete(group);
     this.catchUp();
   }
 
-  /** Applies the committed entries unless applying is held, and opens the groups that the registry lists. */
+  /** Applies the committed entries unless applying is paused, and opens the groups that the registry lists. */
   catchUp(): void {
     for (const group of this.#replicas.keys()) this.#catchUp(group);
     const main = this.#replica(GROUP);
@@ -309,7 +309,7 @@ export class TestEngine implements Engine {
     return this.#cluster.engines.map(({ nodeId, url }) => ({ node: nodeId, url, peer: `${nodeId}.invalid:1` }));
   }
 
-  /** Answers as if the members had been changed. Those of a test cluster never change. */
+  /** Responds as if the members had been changed. Those of a test cluster never change. */
   changeMembers(change: MemberChange): Promise<MemberChangeOutcome> {
     const known = this.#cluster.engines.find(({ nodeId }) => nodeId === change.name);
     const position = this.#main.applied();

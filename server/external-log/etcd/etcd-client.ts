@@ -1,4 +1,4 @@
-/** Sends range reads and transactions to whichever member of an etcd cluster answers. */
+/** Sends range reads and transactions to whichever member of an etcd cluster responds. */
 import { GrpcEndpoint, RefusedCallError, STATUS, UnansweredCallError } from './grpc.ts';
 import type { Fields, Message } from './protobuf.ts';
 
@@ -45,7 +45,7 @@ export class EtcdClient {
   readonly #endpoints: readonly GrpcEndpoint[];
   readonly #user: string;
   readonly #password: string | null;
-  /** Index of the member that answered last. */
+  /** Index of the member that responded last. */
   #at = 0;
   #token: Promise<string | null> | null = null;
   /** Raft term of the last response. */

@@ -89,7 +89,7 @@ describe.runIf(hasEtcd)('with an etcd (apt-get install etcd-server)', () => {
     expect(await log.append(LOG_BEGINNING, record)).toMatchObject({ kind: 'refused', code: 'full' });
   });
 
-  test('finds its way back to a server that has crashed', async () => {
+  test('reconnects to a server that has crashed', async () => {
     const log = connect('crash');
     await log.create(identity, LOG_BEGINNING);
     const next = encodeRecord(LOG_BEGINNING, 5, 'n1', [Buffer.from('a')]);

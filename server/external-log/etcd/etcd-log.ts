@@ -3,7 +3,7 @@
  *
  *     log    identity                                at       term and index of the last entry, which every append compares
  *     end    the last record, without its body       r/LAST   each record, by its last index
- *     c/ID   cards of snapshots                      s/ID/PART   parts of snapshots           n/NODE   cards of nodes
+ *     c/ID   snapshot descriptors                      s/ID/PART   parts of snapshots           n/NODE   node descriptors
  *
  * Neither watches nor leases are used.
  */
@@ -61,7 +61,7 @@ export class EtcdLog implements ExternalLog {
   readonly #wallMs: () => WallMs;
   /** Head of the last record that this process has appended. */
   #last: RecordHead | null = null;
-  /** Why etcd refused the last renewal of this node's card. An idle node learns of a full quota or a lost permission by that. */
+  /** Why etcd refused the last renewal of this node's descriptor. An idle node learns of a full quota or a lost permission by that. */
   #refusal: string | undefined;
 
   constructor({ name, wallMs, ...options }: EtcdLogOptions) {
@@ -117,7 +117,7 @@ export class EtcdLog implements ExternalLog {
 
   async head(): Promise<LogHead> {
     const { term, last, writer } = await this.#ask(() => this.#end());
-    // `epoch` never changes: whichever member answers has everything that was acknowledged.
+    // `epoch` never changes: whichever member responds has everything that was acknowledged.
     return { term, index: last, writer, epoch: 0, refusal: this.#refusal };
   }
 
@@ -187,7 +187,7 @@ export class EtcdLog implements ExternalLog {
     return `${this.#prefix}s/${snapshot}/${keyOf(part)}`;
   }
 
-  /** Removes the parts of interrupted uploads. If one is still running, `putSnapshot` refuses its card. */
+  /** Removes the parts of interrupted uploads. If one is still running, `putSnapshot` refuses its descriptor. */
   async #dropStrayParts(): Promise<void> {
     const folder = `${this.#prefix}s/`;
     const parts = await this.#ask((client) => client.range({ key: folder, end: `${this.#prefix}s0`, keysOnly: true }));
@@ -240,7 +240,7 @@ export class EtcdLog implements ExternalLog {
 
   // ------------------------------------------------------------------------------------------------------- nodes
 
-  /** Age of a card by the clocks of the nodes, because etcd has no clock to ask. */
+  /** Age of a descriptor by the clocks of the nodes, because etcd does not expose a clock. */
   #since(wallMs: WallMs): number {
     return Math.max(0, this.#wallMs() - wallMs);
   }

@@ -1,11 +1,11 @@
-/** Calls etcd's API with gRPC over the HTTP/2 of Node.js. Each call is one request and one answer. */
+/** Calls etcd's API with gRPC over the HTTP/2 of Node.js. Each call is one request and one response. */
 import { readFileSync } from 'node:fs';
 import { type ClientHttp2Session, connect, constants, type IncomingHttpHeaders } from 'node:http2';
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { encodeMessage, type Fields, Message } from './protobuf.ts';
 
-/** The server answered with an error. `status` is the number that gRPC gives it. */
+/** The server responded with an error. `status` is the number that gRPC gives it. */
 export class RefusedCallError extends Error {
   override readonly name = 'RefusedCallError';
   readonly status: number;
@@ -16,7 +16,7 @@ export class RefusedCallError extends Error {
   }
 }
 
-/** No answer came, so the call may have taken effect. */
+/** No response came, so the call may have taken effect. */
 export class UnansweredCallError extends Error {
   override readonly name = 'UnansweredCallError';
 }
@@ -54,7 +54,7 @@ export class GrpcEndpoint {
       return new Message((await this.#exchange(method, request, token, timeoutMs)).subarray(FRAME_HEAD_BYTES));
     } catch (error) {
       if (error instanceof RefusedCallError) throw error;
-      // Other errors count as no answer: a session that is just ending, an unreadable certificate, an incomplete answer.
+      // Other errors count as no response: a session that is just ending, an unreadable certificate, an incomplete response.
       const hint = /self.signed|unable to (?:verify|get)/i.test(String(error)) ? '; name the CA with ca=FILE in the URL' : '';
       throw new UnansweredCallError(`${this.#url.host}: ${error instanceof Error ? error.message : String(error)}${hint}`, {
         cause: error,

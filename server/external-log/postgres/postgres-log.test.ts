@@ -153,7 +153,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     expect((await (await created('frozen', options)).head()).index).toBe(2);
   });
 
-  test('finds its way back to a server that has crashed', async () => {
+  test('reconnects to a server that has crashed', async () => {
     const log = await created('crash');
     expect((await log.append(LOG_BEGINNING, next())).kind).toBe('appended');
     await server.end('SIGKILL');

@@ -48,7 +48,7 @@ export class PostgresLog implements ExternalLog {
     this.#connection = new PrimaryConnection(options);
   }
 
-  // ------------------------------------------------------------------------------------------------------- questions
+  // ------------------------------------------------------------------------------------------------------- queries
 
   async #ask(text: string, values: readonly unknown[]): Promise<Answer['rows']> {
     return (await this.#query(text, values)).rows;
@@ -70,7 +70,7 @@ export class PostgresLog implements ExternalLog {
   }
 
   async identity(): Promise<LogIdentity | null> {
-    // Missing tables mean that there is no log, which is a valid answer.
+    // Missing tables mean that there is no log, which is not an error.
     const exists = await this.#ask("SELECT to_regclass('confman_log') IS NOT NULL AS there", []);
     const [row] = exists[0]?.['there'] === true ? await this.#ask(SQL.IDENTITY, [this.#name]) : [];
     if (row === undefined) return null;

@@ -62,7 +62,7 @@ export class EtcdServer {
     const members = await planEtcdMembers(size);
     const jwtKey = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'sec1', format: 'pem' }).toString();
     const servers = members.map((self) => new EtcdServer(self, members, options, jwtKey));
-    // A member answers only once a majority is running.
+    // A member responds only once a majority is running.
     await Promise.all(servers.map((server) => server.boot()));
     if (options.insecure === true) return servers;
     await (servers[0] as EtcdServer).#enableAuthentication();
@@ -131,7 +131,7 @@ export class EtcdServer {
     await waitForOutput(child, /serving .*client/);
   }
 
-  /** Ends the process: `SIGKILL` as a crash does, `SIGTERM` in order. */
+  /** Ends the process: `SIGKILL` as a crash does, `SIGTERM` gracefully. */
   async end(signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
     const child = this.#process;
     this.#process = null;

@@ -55,7 +55,7 @@ export function logSuite(name: string, begin: () => Promise<SuiteStore>): void {
       await other.close();
     });
 
-    test('appends behind the last entry only: not at an old one, nor at the right index with another term', async () => {
+    test('appends after the last entry only: not at an old one, nor at the right index with another term', async () => {
       const first = recordAfter(LOG_BEGINNING, 7, 'n1', 'a', 'b');
       expect((await log.append(LOG_BEGINNING, first)).kind).toBe('appended');
       expect((await log.append(LOG_BEGINNING, first)).kind).toBe('moved');
@@ -159,12 +159,12 @@ export function logSuite(name: string, begin: () => Promise<SuiteStore>): void {
       expect((await log.append(head, recordAfter(head, head.term, 'n1', 'on'))).kind).toBe('appended');
     });
 
-    test('tells what it is, and how far back it reaches', async () => {
+    test('reports its name and its first index', async () => {
       const [first] = await log.read(1, 1);
       expect(await log.facts()).toMatchObject({ name: expect.stringMatching(/^\w/) as unknown, from: first?.first });
     });
 
-    test('tells the nodes of each other', async () => {
+    test('lists the nodes that have announced themselves', async () => {
       const card = { name: 'n1', incarnation: '1', peer: 'n1:1', url: 'http://n1' };
       await log.announce(card);
       await log.announce({ ...card, incarnation: '2' });

@@ -67,7 +67,7 @@ export class MemoryLog implements ExternalLog {
     return 'created';
   }
 
-  /** Answer of `head`, without a promise. */
+  /** Result of `head`, without a promise. */
   get last(): LogHead {
     const record = this.#records.at(-1);
     if (record === undefined) throw new StoreUnreachableError('there is no log here');

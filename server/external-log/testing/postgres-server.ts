@@ -189,7 +189,7 @@ export class PostgresServer {
     await waitForOutput(child, /ready to accept/);
   }
 
-  /** Ends the process: `SIGKILL` as a crash does, `SIGINT` in order. */
+  /** Ends the process: `SIGKILL` as a crash does, `SIGINT` gracefully. */
   async end(signal: 'SIGKILL' | 'SIGINT'): Promise<void> {
     const child = this.#process;
     if (child?.exitCode === null && child.signalCode === null) this.signal('SIGCONT');

@@ -59,7 +59,7 @@ class Components {
 
 /**
  * Moves a schema into the document. References to its own definitions become references to the document's components, and zod's `id` is
- * removed. Answers stay open to the fields of later versions.
+ * removed. Responses stay open to the fields of later versions.
  */
 function moved(schema: Json, io: 'input' | 'output'): Json {
   const entries = Object.entries(schema).filter(
@@ -89,7 +89,7 @@ function parametersFor(route: AnyRoute, components: Components): Json[] {
   const path = parametersOf(route.path).map((name) => ({ name, in: 'path', required: true, schema: { type: 'string' } }));
   const query = route.query === undefined ? [] : queryParameters(components.schema(route.query, 'input'));
   const headers = Object.entries({ ...HEADERS_OF[route.kind], ...route.headers })
-    // OpenAPI describes `Accept` by the media types of the answers.
+    // OpenAPI describes `Accept` by the media types of the responses.
     .filter(([name]) => name !== 'Accept')
     .map(([name, description]) => ({ name, in: 'header', required: false, description, schema: { type: 'string' } }));
   return [...path, ...query, ...headers];

@@ -36,12 +36,12 @@ test('tells a node that proves the secret where the peers are, and proves that i
     ],
   };
   expect(json).toEqual({ ...told, proof: answerProof(key, nonce, told) });
-  // The proof is valid neither for another question nor with another secret.
+  // The proof is valid neither for another request nor with another secret.
   expect(isProof(String(json['proof']), answerProof(key, 'cd'.repeat(32), told))).toBe(false);
   expect(isProof(String(json['proof']), answerProof(joinKey('another secret'), nonce, told))).toBe(false);
 });
 
-test('tells nothing to a node that does not prove the secret, and soon does not listen to it', async () => {
+test('reveals nothing to a node that does not prove the secret, and rate-limits it', async () => {
   const wrong = { id: 'n3', nonce, proof: questionProof(joinKey('another secret'), { id: 'n3', nonce }) };
   for (const body of [wrong, { ...wrong, proof: questionProof(key, { id: 'n4', nonce }) }]) {
     const { status, json } = await ask('POST', 'join', body, null);

@@ -17,7 +17,7 @@ export async function readiness({ engine, settings }: Services): Promise<Readine
   return summary(engine, [...checks, ...currentChecks(engine, ({ group, stale }) => (stale ? `stale in group ${group}` : null))]);
 }
 
-/** A read replica that hears its leader can still be far behind. */
+/** A read replica that is in contact with its leader can still be far behind. */
 function currentChecks(engine: Services['engine'], faultOf: (view: GroupView) => string | null): Readiness['checks'] {
   const views = engine
     .groups()

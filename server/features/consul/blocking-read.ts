@@ -20,10 +20,10 @@ export function shownIndex({ index }: PathFound): number {
 }
 
 /**
- * Answers at once if the index is greater than the caller's, otherwise after the next change or at the deadline.
+ * Responds at once if the index is greater than the caller's, otherwise after the next change or at the deadline.
  *
  * An index below the caller's means that this node is behind, so a linearizable read follows. If that is below as well, the caller has seen
- * another history, and gets the answer as it is.
+ * another history, and gets the response as it is.
  *
  * @param reader records each state that has nothing new for the caller
  */

@@ -20,14 +20,14 @@ test.each([
 });
 
 describe('parameters of a read', () => {
-  test('count by being there, whatever they are set to', () => {
+  test('count by being present, whatever their value', () => {
     expect(read('recurse').form).toBe('entries');
     expect(read('recurse=').form).toBe('entries');
     expect(read('keys=True&seperator=/')).toMatchObject({ form: 'keys', separator: '/' });
     expect(read('raw&pretty&unheard-of=1').form).toBe('raw');
   });
 
-  test('say how new the answer is to be, and what the caller has seen', () => {
+  test('set the consistency mode and the index that the caller has seen', () => {
     expect(read('')).toMatchObject({ mode: 'linearizable', index: null, waitMs: 300_000 });
     expect(read('stale&index=12&wait=60000ms')).toMatchObject({ mode: 'eventual', index: 12, waitMs: 60_000 });
     expect(read('index=0&wait=0s')).toMatchObject({ index: null, waitMs: 300_000 });
@@ -39,13 +39,13 @@ describe('parameters of a read', () => {
     ['index=x', 'Invalid index'],
     ['wait=soon', 'Invalid wait time'],
     ['dc=dc2', 'datacenter'],
-  ])('are refused where they cannot be meant: %s', (query, reason) => {
+  ])('are refused if invalid: %s', (query, reason) => {
     expect(() => read(query)).toThrow(reason);
   });
 });
 
 describe('parameters of a write', () => {
-  test('take the flags that say nothing', () => {
+  test('accept flags without meaning', () => {
     expect(write('flags=0&cas=0')).toEqual({ cas: 0, recurse: false });
     expect(write('flags=3304740253564472344')).toEqual({ cas: null, recurse: false });
   });
@@ -56,7 +56,7 @@ describe('parameters of a write', () => {
     ['release=x', 'locks'],
     ['recurse&cas=1', 'Conflicting flags'],
     ['cas=new', 'ModifyIndex'],
-  ])('are refused rather than forgotten: %s', (query, reason) => {
+  ])('are refused rather than ignored: %s', (query, reason) => {
     expect(() => write(query)).toThrow(reason);
   });
 });

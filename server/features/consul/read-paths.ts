@@ -13,10 +13,10 @@ import { factsOf, fanOut } from '../../services/lists/fan-out.ts';
 import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
 import { narrowedCaller } from '../../services/reauthorize.ts';
 
-/** Most bytes of entries in one answer. A longer list is refused, never cut. */
+/** Most bytes of entries in one response. A longer list is refused, never truncated. */
 export const PATHS_BYTES_MAX = 64 * 1024 * 1024;
 
-/** A question about one path, or about all paths that begin with a prefix. */
+/** A query for one path, or for all paths that begin with a prefix. */
 export type PathQuestion =
   | { readonly kind: 'entry'; readonly path: string }
   | { readonly kind: 'entries'; readonly prefix: string; readonly values: boolean };
@@ -47,7 +47,7 @@ async function requirePaths(services: Services, call: Call): Promise<void> {
   );
 }
 
-/** Answers all questions from one state of each group. */
+/** Runs all queries on one state of each group. */
 export async function readPaths(
   services: Services,
   call: Call,
@@ -78,7 +78,7 @@ export async function readPaths(
   return { ...facts, data };
 }
 
-/** Asks every group that may have the paths. In a cluster of one group, short questions are answered on this thread. */
+/** Queries every group that may have the paths. In a cluster of one group, short queries run on this thread. */
 async function ask(services: Services, call: Call, query: Query<'paths'>): Promise<readonly ReadResult<AnswerOf<'paths'>>[]> {
   const isShort = query.asks.every((each) => 'names' in each);
   if (services.map.groups.length === 1 && isShort) return [await services.reads.ofCluster(query, call)];
@@ -135,7 +135,7 @@ function entryOf(owner: string, row: PathRow): PathEntry {
 }
 
 /**
- * Combines the indexes of all answers. Groups have no common order, so over several of them the index is the sum of their namespaces'
+ * Combines the indexes of all results. Groups have no common order, so over several of them the index is the sum of their namespaces'
  * numbers: it rises with every change, and does not fall when a namespace moves.
  *
  * @param isSum whether to add the numbers, even after all groups but one have ended. Otherwise the index would fall, and later repeat

@@ -1,4 +1,4 @@
-/** Answers of Consul's protocol: JSON or plain text, with the headers that Consul's clients expect. */
+/** Responses of Consul's protocol: JSON or plain text, with the headers that Consul's clients expect. */
 import { PROBLEMS } from '../../../lib/contract/problems.ts';
 import { ClientGone, type ReadFacts } from '../../services/errors.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
@@ -22,7 +22,7 @@ export interface IndexFacts {
 
 export interface ConsulAnswer {
   readonly status: number;
-  /** Body of the answer; null for none. */
+  /** Body of the response; null for none. */
   readonly body: { readonly json: unknown } | { readonly text: string } | null;
   readonly facts?: IndexFacts | undefined;
   /** Position of a write in the log. */
@@ -46,7 +46,7 @@ export function sendConsul(api: ApiRuntime, request: ApiRequest, reply: ApiReply
   answerText(api, request, reply, { status, headers, text, read: facts?.read ?? null, wrote: wrote ?? null });
 }
 
-/** Answers with one sentence of plain text. Temporary errors get a 5xx status, because clients end their watch for good after a 400. */
+/** Responds with one sentence of plain text. Temporary errors get a 5xx status, because clients end their watch for good after a 400. */
 export function sendConsulFailure(api: ApiRuntime, request: ApiRequest, reply: ApiReply, failure: unknown): void {
   if (failure instanceof ClientGone || reply.raw.destroyed || reply.raw.headersSent) {
     reply.hijack();

@@ -153,7 +153,7 @@ describe('a blocking query', () => {
   });
 });
 
-describe('whoever waits for changes', () => {
+describe('a client that waits for changes', () => {
   const states = async (key: string): Promise<unknown> => {
     const url = `${urls[0]}/api/v1/readers?namespace=read&key=${encodeURIComponent(key)}`;
     const list = (await (await fetch(url, { headers: { 'X-Api-Key': apis.adminKey } })).json()) as ReaderList;
@@ -197,7 +197,7 @@ describe('a transaction', () => {
   const txn = async (...operations: readonly object[]) =>
     ask('txn', { method: 'PUT', body: JSON.stringify(operations.map((KV) => ({ KV }))) });
 
-  test('does all or nothing, and says what kept it', async () => {
+  test('does all or nothing, and reports the operation that failed', async () => {
     await put('txn/a', '1');
     const { index } = await ask('kv/txn/a');
     const done = await txn({ Verb: 'check-index', Key: 'txn/a', Index: index }, { Verb: 'set', Key: 'txn/b', Value: base64('2') });

@@ -141,7 +141,7 @@ async function read({ api, target, query, call, reader }: ConsulRequest): Promis
   return { ...kvResponse(asked, found.entries.map(numbered)), facts };
 }
 
-/** Answers a question about paths, after a wait if the caller sent an index. */
+/** Reads paths, after a wait if the caller sent an index. */
 async function ask(
   { services, pathWaits, readers }: ApiRuntime,
   { call, reader }: Pick<ConsulRequest, 'call' | 'reader'>,

@@ -20,7 +20,7 @@ interface Pair {
 interface Asked {
   readonly status: number;
   readonly text: string;
-  /** Numbers from the headers. Go's client treats an answer without one of them as an error. */
+  /** Numbers from the headers. Go's client treats a response without one of them as an error. */
   readonly index: number;
   readonly lastContactMs: number;
   readonly pairs: readonly Pair[];
@@ -102,7 +102,7 @@ describe('Spring Cloud Consul', () => {
     }
   }
 
-  test('reads the folders of an application, and hears of each change of each', async () => {
+  test('reads the folders of an application, and is notified of every change in them', async () => {
     const contexts = ['config/shop,prod/', 'config/shop/', 'config/application,prod/', 'config/application/'];
     for (const context of contexts) await put(`${context}db/host`, 'a');
     const read = await ask(1, 'config/shop,prod/', `recurse&token=${bed().apis.adminKey}`);
@@ -140,7 +140,7 @@ describe('consul-template', () => {
       ['app/a', base64('1')],
       ['app/b', base64('2')],
     ]);
-    // The next question reaches a node that has not applied the change.
+    // The next request reaches a node that has not applied the change.
     const late = bed().apis.cluster.engine('n3');
     late.holdApply(true);
     await put('app/a', '3');
@@ -158,7 +158,7 @@ describe('python-consul', () => {
     const token = `token=${bed().apis.adminKey}`;
     const send = async (method: string, path: string, query: string, body?: string): Promise<string> =>
       (await ask(1, path, `${query}&${token}`, { method, ...(body === undefined ? {} : { body }) })).text;
-    // Without an index in the answer, python-consul throws an exception, even for a missing key.
+    // Without an index in the response, python-consul throws an exception, even for a missing key.
     expect(await ask(1, 'py/none', `default=1&${token}`)).toMatchObject({ status: 404, text: '', index: 1 });
     expect(await send('PUT', 'py/a', 'flags=0', 'one')).toBe('true');
     expect(await send('PUT', 'py/b/c', '', 'two')).toBe('true');

@@ -14,7 +14,7 @@ import { type PathEntry, type PathFound, readPaths } from './read-paths.ts';
 import { homeAt, homeOfValue, unchanged } from './write-paths.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 
-/** One entry in the answer. `withValue`: the operation reads it; writes and checks return no value. */
+/** One entry in the response. `withValue`: the operation reads it; writes and checks return no value. */
 export interface PathResult {
   readonly entry: PathEntry | { readonly path: string; readonly value: null };
   readonly withValue: boolean;
@@ -45,7 +45,7 @@ export async function transact(services: Services, call: WriteCall, operations: 
     try {
       return await write(services, call, operations, effects);
     } catch (error) {
-      // An entry has changed since it was read, so the whole transaction is judged again.
+      // An entry has changed since it was read, so the whole transaction is evaluated again.
       const isRace = error instanceof ServiceError && (error.code === 'version-conflict' || error.code === 'entry-not-found');
       if (!isRace || attempt === ATTEMPTS_MAX) throw error;
     }

@@ -26,7 +26,7 @@ describe('a transaction', () => {
     [body({ Verb: 'set', Key: 'a', Flags: 5 }), 'keeps no flags'],
     [body({ Verb: 'get', Key: 'a', Session: 'x' }), 'session'],
     [body(...Array.from({ length: 129 }, () => ({ Verb: 'get', Key: 'a' }))), '129 > 128'],
-  ])('that cannot be meant is refused as a whole: %s', (text, reason) => {
+  ])('that is invalid is refused as a whole: %s', (text, reason) => {
     expect(() => parseTransaction(text)).toThrow(reason);
   });
 });

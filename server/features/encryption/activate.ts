@@ -1,4 +1,4 @@
-/** Activates an encryption key, which turns encryption on or rotates the key. `driver.ts` then rewrites the stored values. */
+/** Activates an encryption key, which turns encryption on or rotates the key. `job.ts` then rewrites the stored values. */
 import type { KeyActivated } from '../../../lib/contract/schemas/encryption.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';

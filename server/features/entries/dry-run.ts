@@ -1,4 +1,4 @@
-/** Validates a write as `writeEntries` would, predicts what the state machine would say to it, and writes nothing. */
+/** Validates a write as `writeEntries` would, predicts the state machine's result, and writes nothing. */
 import type { OriginChange } from '../../../lib/contract/schemas/inheritance.ts';
 import type { EntryRow, EntryState, Precondition } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';

@@ -1,4 +1,4 @@
-/** Lists all kept revisions of a key, newest first, also if the key is deleted. */
+/** Lists all retained revisions of a key, newest first, also if the key is deleted. */
 import type { History } from '../../../lib/contract/schemas/entries.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';

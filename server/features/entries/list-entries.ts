@@ -60,7 +60,7 @@ export async function listEntries(services: Services, call: Call, input: ListEnt
   return { ...read, data: page };
 }
 
-/** @throws ServiceError if the state of the cursor is gone or the namespace does not exist */
+/** @throws ServiceError if the state of the cursor has expired or the namespace does not exist */
 function checkListed(namespace: string, read: ReadResult<AnswerOf<'entries'>>, isFirst: boolean, isPast: boolean): void {
   const { asOfGone, namespaceExists } = read.data;
   if (asOfGone)

@@ -28,7 +28,7 @@ export async function putEntry(services: Services, call: WriteCall, input: PutEn
   return { data, group, position, replayed, clock, clockIgnored };
 }
 
-/** Answer to a write that leaves one entry behind. */
+/** Response to a write that stores one entry. */
 export function writeAnswer(group: string, namespace: string, changes: readonly Change[], namespaceCreated: boolean): WriteAnswer {
   const [change] = changes;
   if (change === undefined || change.op === 'delete') throw new TypeError('a put was answered without its change');

@@ -12,7 +12,7 @@ const SLICES_PER_PAGE = 64;
 
 export interface Slice {
   readonly group: string;
-  /** Place after which it begins. */
+  /** Position after which it begins. */
   readonly start: Place | null;
   readonly data: AnswerOf<'search'>;
 }

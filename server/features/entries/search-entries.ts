@@ -109,7 +109,7 @@ export async function searchEntries(services: Services, call: Call, input: Searc
   return { ...read, data: { items, nextCursor: nextCursor && `${nextCursor}.${scanned}.${total}`, progress: { scanned, total } } };
 }
 
-/** Reads one group, unless the client has gone away. The result is empty if the group was removed. */
+/** Reads one group, unless the client has disconnected. The result is empty if the group was removed. */
 async function readGroup<N extends 'search' | 'namespaces'>(
   services: Services,
   call: Call,

@@ -1,4 +1,4 @@
-/** Tells a reader of own entries that the namespace inherits others. */
+/** Adds the header that names the sources of a namespace to a read of its own entries. */
 import { INHERITS_HEADER, formatSources } from '../../../lib/contract/inheritance.ts';
 import { header } from '../../http/request-context.ts';
 import type { RouteContext } from '../../http/route.ts';

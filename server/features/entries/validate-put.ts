@@ -1,4 +1,4 @@
-/** Judges values before they are proposed: applying a command never parses a value. */
+/** Validates values before they are proposed: applying a command never parses a value. */
 import type { EntryType } from '../../../lib/contract/model.ts';
 import type { Precondition, PutOperation } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
@@ -7,7 +7,7 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import type { ValueFault } from '../../../lib/values/fault.ts';
 
-/** A put as the caller asks for it. Its value has not been judged yet. */
+/** A put as the caller sent it. Its value has not been validated yet. */
 export interface PutInput extends Precondition {
   readonly key: string;
   readonly value: string;
@@ -19,8 +19,8 @@ export interface PutInput extends Precondition {
 export type ValuePointer = string;
 
 /**
- * Judges a put. A put without a type is judged for the type that the entry has on this replica. If the entry has another type when the
- * command is applied, the state machine refuses it and the put is judged again.
+ * Validates a put. A put without a type is validated for the type that the entry has on this replica. If the entry has another type when
+ * the command is applied, the state machine refuses it and the put is validated again.
  *
  * @param mayGuess whether the type may be guessed without reading the entry; only for puts that are proposed, where a wrong guess is found
  * out
@@ -56,7 +56,7 @@ export async function validatePut(
   return put(current === 'text' ? ['text'] : ['text', current]);
 }
 
-/** Judges a put for one more type, which the state machine has found the entry to have. */
+/** Validates a put for one more type, which the state machine has found the entry to have. */
 export async function revalidatePut(services: Services, put: PutOperation, type: EntryType, pointer: ValuePointer): Promise<PutOperation> {
   await checkValue(services, type, put.value, put.key, pointer);
   return { ...put, validFor: [...put.validFor, type] };

@@ -91,7 +91,7 @@ export async function putAccessRule(services: Services, call: WriteCall, input: 
   const flags = { reveal: body?.reveal === true || undefined, manageRules: body?.manageRules === true || undefined };
   let widens: string[] = [];
   const written = await changeDocument(services, call, { kind: 'access-rule', name }, () => {
-    // A rule is judged together with all others, so the change is refused and judged again if any of them changes meanwhile.
+    // A rule is validated together with all others, so the change is refused and validated again if any of them changes meanwhile.
     widens = judge(services, call.principal, input);
     return { content: body === null ? null : JSON.stringify({ ...rule, ...flags }), message, weakens: false };
   });

@@ -69,7 +69,7 @@ async function signedIn(login = 'ann'): Promise<TestBrowser> {
   return browser;
 }
 
-test('signs in at one node, and goes on at another that hears of it later', async () => {
+test('signs in at one node, and continues at another that applies the sign-in later', async () => {
   const browser = new TestBrowser();
   const back = await browser.passProvider(await start(browser, '?return=/ns/shop%3Fq=1'), 'ann');
   const n2 = apis.cluster.engine('n2');
@@ -129,7 +129,7 @@ test('a changed rule holds at the next request, a changed group from the next si
   expect(await whoAmI(browser)).toMatchObject({ role: 'editor' });
 });
 
-test('no write passes by a rule that is over, also on a node that has not heard of it', async () => {
+test('no write passes by a withdrawn rule, even on a node that has not applied that', async () => {
   const browser = await signedIn();
   for (const [name, value] of browser.cookies(urls[0] ?? '')) browser.cookies(urls[1] ?? '').set(name, value);
   await whoAmI(browser, urls[1]);
@@ -152,7 +152,7 @@ test('an open stream ends with the rule that let it in', async () => {
   await stream.text();
 });
 
-test('nobody notices that the provider is away, but who wants to sign in', async () => {
+test('an outage of the provider affects only sign-ins', async () => {
   const browser = await signedIn();
   await provider.stop();
   for (laterMs = 0; laterMs <= 3_600_000; laterMs += 1_800_000) expect(await whoAmI(browser)).toMatchObject({ role: 'editor' });
@@ -179,7 +179,7 @@ test('refuses what was altered, replayed, or begun elsewhere', async () => {
   expect(logged.join('\n')).not.toContain(new URL(back).searchParams.get('code') ?? 'a code');
 });
 
-test('shows whom no rule lets in what a rule could go by, and keeps nothing of them', async () => {
+test('shows a person without access the claims that a rule could use, and stores nothing about them', async () => {
   provider.know({ bob: { name: 'Bob', hasgroups: true, preferred_username: `"><b>${'long'.repeat(2000)}` } });
   const browser = new TestBrowser();
   const response = await browser.send(await browser.passProvider(await start(browser, '?return=/audit'), 'bob'));
@@ -196,7 +196,7 @@ test('shows whom no rule lets in what a rule could go by, and keeps nothing of t
   expect(await (await asAdmin('GET', '/people')).text()).not.toContain('Bob');
 });
 
-test('names what a provider says too much of', async () => {
+test('names the claim that is too large', async () => {
   const groups = ['shop-team', ...Array.from({ length: 1000 }, (_, at) => `a-group-with-a-name-of-some-length-${at}`)];
   provider.know({ cid: { name: 'Cid', groups } });
   const browser = new TestBrowser();
@@ -221,7 +221,7 @@ test('an administrator ends all sessions of a person, who ends one', async () =>
   expect(await whoAmI(two)).toMatchObject({ code: 'unauthenticated' });
 });
 
-test('a key of their own never does more than the person may, and rests when they stay away', async () => {
+test('a personal token never has more rights than its owner, and is suspended when they stop signing in', async () => {
   const browser = await signedIn();
   const headers = { origin: urls[0] ?? '', 'content-type': 'application/json' };
   const made = (await (
@@ -263,7 +263,7 @@ test('calls somebody without a name what the provider calls them', async () => {
   expect(names).toEqual([expect.objectContaining({ name: 'dan.k' }), expect.objectContaining({ name: 'eve' })]);
 });
 
-test('says so when no sign-in can be written down', async () => {
+test('reports a sign-in that cannot be stored', async () => {
   const browser = new TestBrowser();
   const back = await browser.passProvider(await start(browser), 'ann');
   const { leader } = apis.cluster;

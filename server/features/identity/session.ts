@@ -51,7 +51,7 @@ export function whoAmI(services: Services, principal: Principal): Session {
   };
 }
 
-/** Id of the API key that the caller showed. For a person's own key it differs from `keyId`, which names the person. */
+/** Id of the API key that the caller presented. For a person's own key it differs from `keyId`, which names the person. */
 function keyOf({ keyId, by }: Principal): string {
   return by !== undefined && 'key' in by ? by.key : keyId;
 }

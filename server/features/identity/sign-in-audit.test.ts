@@ -30,7 +30,7 @@ async function told({ apps: [app] }: TestApis): Promise<unknown> {
   return ofSigningIn.map(({ action, actor, actorId, actorKind, message }) => [action, actor, actorId, actorKind, message]);
 }
 
-test('tells of sign-ins by key within a minute, and counts refusals for ten', async () => {
+test('audits sign-ins by key within a minute, and aggregates refusals over ten minutes', async () => {
   const sources = { ...SYSTEM_SOURCES, monotonicMs: () => performance.now() + laterMs };
   const { app, apis } = start({ sources });
   const signIn = async (key: string): Promise<number> => (await ask(app, 'POST', '/api/v1/session', { key })).statusCode;

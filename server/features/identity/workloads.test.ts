@@ -73,7 +73,7 @@ async function rule(app: FastifyInstance, name: string, claim: string, is: strin
 const by = (token: string): Record<string, string> => ({ authorization: `Bearer ${token}` });
 const SHOP = '/api/v1/namespaces/shop/config/k';
 
-test('a pod and a job read and write by the rules, and the audit knows them', async () => {
+test('a pod and a job read and write as the rules allow, and appear in the audit log', async () => {
   const app = startTrusting();
   expect(await rule(app, 'pods', '/kubernetes.io/namespace', 'shop')).toBe(201);
   expect(await rule(app, 'jobs', 'repository_id', '74', { role: 'viewer' })).toBe(201);
@@ -101,7 +101,7 @@ test('clocks may be a minute apart', async () => {
     expect((await ask(app, 'GET', '/api/v1/namespaces', undefined, by(await issuer.token(job(more))))).statusCode).toBe(200);
 });
 
-test('a changed rule holds at the next request', async () => {
+test('a changed rule applies to the next request', async () => {
   const app = startTrusting();
   const token = by(await issuer.token(pod()));
   expect(codeOf(await ask(app, 'GET', SHOP, undefined, token))).toBe('no-access');
@@ -113,7 +113,7 @@ test('a changed rule holds at the next request', async () => {
   expect(codeOf(await ask(app, 'GET', SHOP, undefined, token))).toBe('no-access');
 });
 
-test('what is not good is refused, with the reason in the log and nothing of the token', async () => {
+test('an invalid token is refused, and the log has the reason but no part of the token', async () => {
   const app = startTrusting({ require: { repository_owner_id: '65' } });
   await rule(app, 'jobs', 'repository_id', '74');
   const other = await TestIssuer.start();
@@ -148,7 +148,7 @@ test('what is not good is refused, with the reason in the log and nothing of the
   expect((await ask(app, 'GET', '/api/v1/namespaces', undefined, by(good))).statusCode).toBe(200);
 });
 
-test('nobody notices when the issuer is away for hours, and new keys are found when it is back', async () => {
+test('tokens keep working while the issuer is down for hours, and new keys are found when it is back', async () => {
   const app = startTrusting();
   await rule(app, 'pods', '/kubernetes.io/namespace', 'shop');
   const list = async (token: string): Promise<number> => (await ask(app, 'GET', '/api/v1/namespaces', undefined, by(token))).statusCode;
@@ -170,7 +170,7 @@ test('nobody notices when the issuer is away for hours, and new keys are found w
   expect(issuer.asked.length).toBe(asked);
 });
 
-test('keys come from where the file says, and with the token that their issuer wants to see', async () => {
+test('keys are fetched from the configured location, with the token that their issuer requires', async () => {
   const keysToken = join(folder, 'own-token');
   writeFileSync(keysToken, 'of this pod\n');
   issuer.keysToken = 'of this pod';

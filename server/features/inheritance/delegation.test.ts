@@ -45,7 +45,7 @@ test.each<[string, Policy]>([
   expect(later.data).toMatchObject({ weaker: [], warnings: [expect.stringContaining(`changes of ${SOURCE} reach`)] });
 });
 
-test('a stricter source needs nobody, even if it trusts other proposers', async () => {
+test('a stricter source needs no administrator, even if it trusts other proposers', async () => {
   await share(shopAdmin, { review: { ...review, approvals: 2, trustedProposers: ['ci'] }, rollout: { ...rollout, maxUnavailable: 1 } });
   expect((await link(shopAdmin)).data.weaker).toEqual([]);
 });

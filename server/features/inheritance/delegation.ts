@@ -21,12 +21,12 @@ const WORDS = {
 
 interface Delegation extends LinkedFolder {
   readonly kind: keyof typeof WORDS;
-  /** Path of the consumer's policy that the source does not keep. */
+  /** Path of the consumer's policy that the source does not satisfy. */
   readonly from: string;
 }
 
 export interface Delegations {
-  /** Those that the edit creates against a rule that it leaves as it is. */
+  /** Descriptions of the delegations that the edit creates against a rule that it leaves unchanged. */
   readonly weaker: readonly string[];
   readonly warnings: readonly string[];
 }
@@ -74,7 +74,7 @@ function textsOf(call: Call, all: readonly Delegation[]): readonly string[] {
   );
 }
 
-/** @throws ServiceError `link-conflict` if the edit creates one, and the caller does not administer the policy concerned */
+/** @throws ServiceError `link-conflict` if the edit creates a delegation, and the caller does not administer the policy concerned */
 export function checkDelegations(services: Pick<Services, 'rules'>, call: Call, edit: LinkEdit): Delegations {
   const { rules } = services;
   const { grants } = call.principal;

@@ -15,7 +15,7 @@ const NAMED_MAX = 5;
 
 type Rules = Pick<Services, 'rules'>;
 
-/** A policy as it would be. */
+/** The policy of a path as it would be after an edit. */
 export interface LinkEdit {
   readonly path: string;
   readonly after: PolicyContent;
@@ -51,7 +51,7 @@ function linkFault({ rules }: Rules, consumer: string, source: string): string |
   return others.length < CONSUMERS_MAX ? null : `${source} has ${CONSUMERS_MAX} consumers, which is the limit`;
 }
 
-/** What changes of some keys need. Higher numbers are stricter. */
+/** What the policies require for a change of these keys. Higher levels are stricter. */
 function demands(namespace: string, policyOf: PolicyOf, keys: readonly string[]): readonly (readonly [level: number, text: string])[] {
   const { review, emergency } = reviewInForce(namespace, policyOf, keys);
   const { plan, requiredBy } = rolloutInForce(namespace, policyOf, keys);
@@ -79,7 +79,7 @@ export interface LinkedFolder {
   readonly folder: string;
 }
 
-/** The links that exist after an edit, and to whose ends its policy applies. */
+/** The links that exist after an edit, and to whose source or consumer its policy applies. */
 export function linkedFolders({ rules }: Rules, { path, after }: LinkEdit): readonly LinkedFolder[] {
   const paths = [path, ...(after.except ?? []), ...(after.review?.except ?? [])];
   const foldersOf = (namespace: string): readonly string[] => [
@@ -98,7 +98,10 @@ export function unsharedConsumers({ rules }: Rules, { path, after }: LinkEdit): 
   return rules.consumers(path).filter((consumer) => !covers(after.sharedWith ?? [], consumer));
 }
 
-/** @param unlinks whether the links of those consumers are removed first. @throws ServiceError `link-conflict` */
+/**
+ * @param unlinks whether the links of `unsharedConsumers` are removed first
+ * @throws ServiceError `link-conflict`
+ */
 export function requireSoundLinks(services: Rules, call: Call, edit: LinkEdit, unlinks: boolean): void {
   const { path, after } = edit;
   const { inherits = [], sharedWith = [] } = after;

@@ -221,7 +221,7 @@ test('a comparison has inherited values with their origin if it is asked to, and
   ]);
 });
 
-test('the audit log tells sharing from other weakenings, whatever the message says', async () => {
+test('the audit log distinguishes sharing from other weakenings, whatever the message says', async () => {
   const { config, policies } = client();
   await config.put('base', 'k', { value: 'v' });
   const long = 'x'.repeat(MESSAGE_CHARS_MAX);

@@ -101,7 +101,7 @@ test('a read without values waits for links that its lagging node has yet to lea
   expect(await read).toContain('"broker"');
 });
 
-test('a view keeps a key that has moved down and up again, although it hears of the deletions first', async () => {
+test('a view keeps a key that has moved down and up again, although it receives the deletions first', async () => {
   await move('base', 'shop');
   const seen: unknown[] = [];
   let resume = (): void => undefined;

@@ -1,4 +1,4 @@
-/** Finds whom a change of a source reaches. */
+/** Finds the consumers and instances that a change of a source affects. */
 import { type LayerEntry, resolveChanges } from '../../../lib/contract/resolution.ts';
 import type { Reach } from '../../../lib/contract/schemas/inheritance.ts';
 import { mayIn } from '../../auth/principal.ts';

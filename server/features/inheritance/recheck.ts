@@ -1,4 +1,4 @@
-/** Writes do not change the epoch, so one may pass between the validation of a link and the time when its group enforces the link. */
+/** Writes do not change the rules epoch, so one may pass between the validation of a link and the time when its group enforces the link. */
 import type { WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
@@ -16,7 +16,7 @@ async function recheckEnd(services: Services, call: WriteCall, edit: Edit, names
   return [`${namespace} was deleted while it was being linked, and is now empty`];
 }
 
-/** Validates the ends of saved links again, and creates one that has been deleted. @returns warnings */
+/** Validates the consumer and sources of saved links again, and creates one that has been deleted. @returns warnings */
 export async function recheckLinks(services: Services, call: WriteCall, edit: Edit): Promise<readonly string[]> {
   const ends = needsValidation(edit) ? [edit.path, ...(edit.after.inherits ?? [])] : [];
   const warnings = ends.map(async (namespace) =>

@@ -30,7 +30,7 @@ export type Edit = LinkEdit & { readonly before: PolicyContent };
 export interface Relinked {
   readonly links?: LinkChange;
   readonly warnings: readonly string[];
-  /** Ends of new links that do not exist yet, and have to be created. */
+  /** Namespaces of new links that do not exist yet, and have to be created. */
   readonly absent?: readonly string[];
 }
 

@@ -52,7 +52,7 @@ class SharedReads {
   readonly #copies = keeping<Copy>(({ rows }) => rows.reduce((sum, { value = '' }) => sum + OVERHEAD_BYTES + value.length, 0));
   readonly #loading = new Map<string, Promise<unknown>>();
   readonly #documents = keeping<{ readonly of: string; readonly document: ResolvedDocument }>(({ document }) => document.body.length);
-  /** By ETag, the bodies that exist. A slow client holds its body for longer than it is kept here. */
+  /** By ETag, the bodies that exist. A slow client holds its body for longer than it is cached here. */
   readonly #bodies = new Map<string, WeakRef<Buffer>>();
   readonly #collected = new FinalizationRegistry<string>((etag) => {
     if (this.#bodies.get(etag)?.deref() === undefined) this.#bodies.delete(etag);
@@ -129,7 +129,10 @@ class SharedReads {
     return copy;
   }
 
-  /** Whether a copy holds at a position. As for the read cache, a command that changes a namespace leaves an audit event that names it. */
+  /**
+   * Whether a copy is still valid at a position. As for the read cache, a command that changes a namespace leaves an audit event that names
+   * it.
+   */
   async #reaches(copy: Copy, call: Call, namespace: string, position: LogPosition): Promise<boolean> {
     const { engine, reads, remote } = this.#services;
     const [{ group, rows }, afterIndex, toIndex] = [copy, copy.applied.index, position.index];

@@ -30,7 +30,7 @@ export interface Cut {
   readonly isProtected: boolean;
 }
 
-/** @throws ServiceError `link-conflict` if one of them would need an emergency change, and that is banned */
+/** @throws ServiceError `link-conflict` if a removal would need an emergency change, and that is banned */
 export async function planCuts(services: Services, call: Call, edit: LinkEdit): Promise<readonly Cut[]> {
   const { rules } = services;
   const source = edit.path;
@@ -59,7 +59,7 @@ export async function planCuts(services: Services, call: Call, edit: LinkEdit): 
   return cuts;
 }
 
-/** The cuts as the caller may see them, and in words. */
+/** Summarizes the removals as far as the caller may see them, as data and as text. */
 export function describeCuts(
   call: Call,
   source: string,

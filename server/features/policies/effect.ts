@@ -1,4 +1,6 @@
-/** Reports what a change of a policy does to the entries, readers and requests that exist. A dry run and the change itself say the same. */
+/**
+ * Reports what a change of a policy does to the entries, readers and requests that exist. A dry run and the change itself report the same.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { PATHS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { keyPrefixBelow, policyPaths } from '../../../lib/contract/coverage.ts';
@@ -56,7 +58,7 @@ async function accessWarnings(
   return [`these lack the reveal permission and ${effect}: ${joinTruncated(readers, NAMED_MAX)}`];
 }
 
-/** The scans see own entries only. */
+/** Warns about inherited keys, which the scans do not cover. */
 function linkWarnings({ rules }: Services, { path, before, after }: PolicyEdit): readonly string[] {
   const added = restrictedOnlyBy(after, before).join(', ');
   const links = added === '' ? [] : rules.links();

@@ -1,4 +1,4 @@
-/** Policies of paths. A policy holds for a namespace and everything below it, in whatever group that is. */
+/** Policies of paths. A policy applies to a namespace and everything below it, in whatever group that is. */
 import {
   INHERITANCE_LEVEL,
   PATHS_LEVEL,
@@ -240,7 +240,8 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
   const { revision, pending } = written.data;
   const version = formatVersion(CLUSTER_GROUP, written.position);
   const overtaken = await recheckLinks(services, call, edit);
-  // A replica that is behind would report too few matches as all. A group that has not confirmed the change may have no leader to ask.
+  // A lagging replica would report incomplete matches as complete, so read linearizably. The exception is a group that has not confirmed
+  // the change, since it may have no leader.
   const effect = await effectOf(services, pending.length === 0 ? linearizable(call) : call, edit, delegations, stopped, false);
   const { unlinked, weaker } = describeCuts(call, path, cuts);
   const data = { path, revision, dryRun: false, pending: [...pending], version, approvers, links: relinked.links, unlinked, ...effect };

@@ -1,4 +1,4 @@
-/** Rights and policies are kept in `default`. They hold for writes into every group, also through a node that has not heard of a change. */
+/** Rights and policies are stored in `default`. They apply to writes in every group, also through a node that has not applied a change. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -55,7 +55,7 @@ async function expectValues(value: string): Promise<void> {
   for (const namespace of NAMESPACES) expect((await bed().api.get(entry(namespace))).json['value']).toBe(value);
 }
 
-test('no write passes by a key that was revoked', async () => {
+test('no write succeeds with a revoked key', async () => {
   const made = (await bed().api.post('/api/v1/keys', { name: 'ci', role: 'editor' })).json;
   const key = String(made['secret']);
   for (const { status } of await Promise.all(writesBy(key, 'first'))) expect(status).toBe(201);
@@ -67,7 +67,7 @@ test('no write passes by a key that was revoked', async () => {
   await expectValues('first');
 });
 
-test('no write passes by an access rule that was taken away', async () => {
+test('no write succeeds under a removed access rule', async () => {
   const rule = { issuer: issuer.url, when: [{ claim: 'sub', is: 'job' }], role: 'editor' };
   expect((await bed().api.put('/api/v1/access-rules/jobs', rule)).status).toBe(201);
   const token = await issuer.token({ sub: 'job', aud: AUDIENCE, exp: Math.floor(Date.now() / 1000) + 300 });
@@ -80,7 +80,7 @@ test('no write passes by an access rule that was taken away', async () => {
   await expectValues('first');
 });
 
-test('no namespace is deleted without the confirmation that a new policy asks for', async () => {
+test('no namespace is deleted without the confirmation that a new policy requires', async () => {
   for (const { status } of await Promise.all(writesBy(bed().apis.adminKey, 'first'))) expect(status).toBe(201);
   const answers = await whileBehind(
     async () => bed().api.put('/api/v1/policy', { protected: true }),

@@ -1,4 +1,4 @@
-/** Restrictions are in `default`. They hold on a node that is behind there, but has the value from another group. */
+/** Restrictions are in `default`. They are enforced on a node that is behind there, but has the value from another group. */
 import { expect, test } from 'vitest';
 import { entry, shardsFixture } from '../shards/testing/shards-fixture.ts';
 import { EventReader } from '../../http/testing/sse.ts';

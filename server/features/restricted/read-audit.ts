@@ -26,7 +26,7 @@ class RefusalAudit {
   readonly buffer: AuditedRead[] = [];
   readonly #windows = new LRUCache<string, { readonly sinceMs: number; readonly keys: Set<string> }>({ max: CALLERS_MAX });
 
-  /** @returns whether the refusal has an event */
+  /** @returns whether the refusal was buffered as an event */
   note(
     { principal: { keyId, name } }: Pick<Call, 'principal'>,
     action: string,
@@ -53,7 +53,7 @@ const AUDITED_READS_MAX = 200;
 const DAY_MS = 86_400_000;
 /** Most buffered events, and most reads that are remembered as audited. */
 const EVENTS_MAX = 100_000;
-/** Time for one command of a flush, and the least for a user's. */
+/** Timeout of one command of a flush, and the minimum timeout for auditing a user's read. */
 const COMMIT_MS = 1_000;
 
 function eventOf({ principal: { keyId, name } }: Call, value: ValueName): AuditedRead {

@@ -65,7 +65,7 @@ test('a selected instance that stays held back from a write names the hold at th
   expect([fleet.run(120), fleet.text]).toEqual(['pause not-allowed', expect.stringContaining(hold)]);
 });
 
-test('a selected instance that is held back pauses the rollout, unless it has yet to ask for the candidate', () => {
+test('a selected instance that is held back pauses the rollout, unless it has yet to request the candidate', () => {
   const hold = 'web is held back: web9 failed with the new values';
   const fleet = fleetOf(2).know('web0', 'held', { hold, kind: 'write' });
   fleet.behaviour.set('web0', 'applying');

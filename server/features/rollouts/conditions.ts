@@ -12,7 +12,7 @@ const ORDER: readonly Condition['state'][] = ['failing', 'held', 'waiting', 'unr
 const inOrder = (conditions: readonly Condition[]): readonly Condition[] =>
   conditions.toSorted((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state) || (a.name < b.name ? -1 : 1));
 
-/** @param namespace that of the streams. Only a request in it says whether they wait for its candidate */
+/** @param namespace the namespace of the streams. Only a permit request in it shows whether they wait for its candidate */
 export function withConditions(connected: readonly Connected[], conditions: readonly Condition[], namespace: string): readonly Connected[] {
   if (conditions.length === 0) return connected;
   const byProcess = new Map<string | undefined, Condition>();

@@ -71,7 +71,10 @@ async function enforceable(services: RolloutServices, call: WriteCall, namespace
   return withServices(plan);
 }
 
-/** Returns the command that starts a rollout now. @throws ServiceError if it could not be published, or nothing could vouch for it */
+/**
+ * Returns the command that starts a rollout now. @throws ServiceError if it could not be published, or instances or the health URL could
+ * not verify it
+ */
 async function startBody(services: RolloutServices, call: WriteCall, name: RequestName, iteration: number, plan: Plan): Promise<StepBody> {
   const { namespace } = name;
   const body = stepBody(name, iteration, {

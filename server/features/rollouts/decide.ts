@@ -103,7 +103,7 @@ function ofInstances(services: readonly Service[], { active, silent }: Timers, {
     return hasServices(plan) ? { ...decision, failure } : decision;
   };
   const isFailing = (id: string): boolean => isFailedCheck(failureOf(id));
-  // An instance that has left with a failure has said that this is no verdict.
+  // If an instance itself reported a failure when it left, that is no verdict on the candidate.
   const left = services.flatMap((service) => service.left.flatMap(({ instance, failure }) => (failure === undefined ? instance : [])));
   const unheard = services.flatMap((service) => {
     const ids = service.active.map(({ instance }) => instance).filter((id) => silent.has(id));

@@ -20,15 +20,15 @@ const DISCONNECTED_MAX = 20_000;
 
 interface Question {
   readonly namespace: string;
-  /** The rollout whose reports are wanted. Without one, the other readers are counted. */
+  /** The rollout whose reports are requested. Without one, the other readers are counted. */
   readonly id: string | null;
-  /** Asks for nothing but the report of this instance. */
+  /** Requests only the report of this instance. */
   readonly instance?: string;
   /** The driver's `Timers.excused`, which every node keeps for its successor. */
   readonly excused?: readonly string[] | undefined;
 }
 
-/** A name under which readers take no part in rollouts, with how many use Consul's protocol. */
+/** A client name that takes no part in rollouts, and how many readers of that name use Consul's protocol. */
 type OtherReader = readonly [name: string, consul: number];
 
 interface NodeCensus {
@@ -231,7 +231,7 @@ export class Instances {
       connected,
       conditions,
       excused: new Set(parts.flatMap(({ excused = [] }) => excused)),
-      // Ages count from the question, so a report never seems newer than it is.
+      // Ages count from the start of the request, so a report never seems newer than it is.
       reports: new Map(oldestFirst.map(([instance, status, ageMs, failure]) => [instance, { status, atMs: askedMs - ageMs, failure }])),
       missing,
       ...uncovered(parts, connected),
@@ -255,7 +255,7 @@ export class Instances {
     return { status: 200, headers: {}, body: new TextEncoder().encode(JSON.stringify(this.#local(question))) };
   }
 
-  /** Keeps what a driver says about excused instances, and returns it to one that says nothing. */
+  /** Stores the excused instances that a driver sends, and returns them to a driver that sends none. */
   #exchangeExcused({ namespace, id, excused }: Question): readonly string[] | undefined {
     const known = this.#excused.get(namespace);
     if (excused === undefined || id === null) return known?.id === id ? known.instances : undefined;

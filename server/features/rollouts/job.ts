@@ -106,7 +106,7 @@ export class RolloutJob {
     const before = instances.timers.get(namespace);
     const excused = before?.id === head.id ? [...before.excused] : undefined;
     const census = await instances.census(systemCall(this.#stopping), { namespace, id: head.id, excused });
-    // If this process was suspended during the census, its reports are too old to judge by.
+    // If this process was suspended during the census, its reports are too old to base a decision on.
     if (sources.monotonicMs() - askedMs > REPORT_MS) return false;
     const [timers, decision] = decide(instances.timers.get(namespace) ?? null, {
       ...census,

@@ -31,7 +31,7 @@ export interface Connected extends Pick<InstanceRow, 'instance' | 'name' | 'call
   readonly canary?: boolean | undefined;
   /** Whether it has the namespace as a source. */
   readonly inherits?: boolean | undefined;
-  /** The id under which it asks for permits. Clients up to 0.4.0 name none. */
+  /** The id under which it requests permits. Clients up to 0.4.0 name none. */
   readonly process?: string | undefined;
   /** When its stream was opened, by the wall clock of its node. */
   readonly connectedMs?: number | undefined;
@@ -50,7 +50,7 @@ export interface Observation {
   readonly head: RolloutHead;
   readonly instances: ReadonlyMap<string, InstanceRow>;
   readonly connected: readonly Connected[];
-  /** Those of all processes, also of killed ones that still count against `maxUnavailable`. */
+  /** The conditions of all processes, also of killed ones that still count against `maxUnavailable`. */
   readonly conditions?: readonly Condition[] | undefined;
   /** `Timers.excused` of the previous driver. */
   readonly excused?: ReadonlySet<string> | undefined;
@@ -95,11 +95,11 @@ export interface Timers {
   readonly progress: { readonly sequence: number; readonly atMs: number };
   /** When the bake ends unless another instance accepts. */
   readonly dueMs: number;
-  /** The same, but null while an instance has yet to accept. */
+  /** Like `dueMs`, but null while an instance has yet to accept. */
   readonly bakeEndMs: number | null;
   /** Nodes whose instances have been waited for. */
   readonly missing: readonly string[];
-  /** Until then, instances may be between two nodes, and their number says nothing. */
+  /** Until then, instances may be between two nodes, and their number is unreliable. */
   readonly countableMs: number;
   /** Each service's share of this stage. Newcomers do not raise it, or a fleet that keeps growing would never finish a stage. */
   readonly quotas: ReadonlyMap<string, number>;

@@ -1,6 +1,6 @@
 /**
- * Finds the instances on this node whose offer has changed, and wakes only their streams. A command that is no plain write costs one look at
- * the active rollouts of its group. A plain write costs nothing, unless its namespace has a rollout.
+ * Finds the instances on this node whose offer has changed, and wakes only their streams. A command that is no plain write costs one read
+ * of the active rollouts of its group. A plain write costs nothing, unless its namespace has a rollout.
  */
 import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';

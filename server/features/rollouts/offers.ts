@@ -39,7 +39,7 @@ export class Offers implements OrderedEvents, Offered {
     this.#disconnect();
   }
 
-  /** A client that resumes may have one from its last stream. */
+  /** A client that resumes may have a candidate from its last stream. */
   get mayHaveCandidate(): boolean {
     return this.#sent !== null;
   }

@@ -9,7 +9,7 @@ import { type Service, hasServices, sum, totalOf } from './tally.ts';
 /** Most instances in one command, which every log store has to accept. */
 const STEP_INSTANCES_MAX = 1000;
 
-/** How many instances of a service should have the candidate, and the stage that asks for them. */
+/** How many instances of a service should have the candidate, and the stage that requires them. */
 export interface Target {
   readonly service: Service;
   readonly stage: number;
@@ -60,7 +60,7 @@ function choose({ service, stage, quota }: Target, room: number, spare: readonly
     .slice(0, Math.max(0, Math.min(wanted, share - active.length - excused)));
 }
 
-/** Returns as many of the missing instances as `maxUnavailable` allows. @param stage that of the command */
+/** Returns as many of the missing instances as `maxUnavailable` allows. @param stage the stage of the command */
 export function pick(targets: readonly Target[], stage: number, { active, silent }: Timers, seen: Observation): SelectedInstance[] {
   const { plan, selected } = seen.head;
   const switchingIn = ({ service }: Target): number =>

@@ -11,7 +11,7 @@ test('the first stage has a canary of each service, and later ones switch a quar
   expect([fleet.run(100), steps(fleet)]).toEqual(['publish', 'a0 b0, a1 a2, a3, a4 b1 a5, a6 a7']);
 });
 
-test('an instance that has yet to accept keeps its place in the limit', () => {
+test('an instance that has yet to accept keeps its slot in the limit', () => {
   const fleet = fleetOf({ stages: [100], maxUnavailable: 2 }).add('a', 6);
   fleet.behaviour.set('a0', 'applying').set('a2', 'failing');
   expect([fleet.run(100), steps(fleet)]).toEqual([null, 'a0 a1, a2']);
@@ -132,7 +132,7 @@ test('a service whose only instance has left holds up the stage until another ha
   expect([fleet.run(10), steps(fleet), fleet.run(100)]).toEqual([null, 'a0 b0, b1', 'publish']);
 });
 
-test('the requirements of a plan hold until the end', () => {
+test('the requirements of a plan apply until the end', () => {
   const unchecked = fleetOf({ requireHealthCheck: true }).add('a', 2);
   unchecked.run(3);
   expect(unchecked.add('b', 1, { checked: undefined }).run(1)).toBe('pause not-allowed');

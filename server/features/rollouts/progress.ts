@@ -8,7 +8,7 @@ import { type Service, hasServices, ofService, sum, totalOf } from './tally.ts';
 
 /**
  * How often a stage replaces each canary that shut down while it was healthy. Without a health check, a liveness probe may have killed it
- * for a fault that nothing has reported.
+ * for a failure that nothing has reported.
  */
 const REPLACEMENTS = { checked: 3, unchecked: 1 };
 
@@ -17,7 +17,7 @@ export function deserted(services: readonly Service[]): readonly Service[] {
   return services.filter((service) => service.left.length > 0 && totalOf(service) === 0);
 }
 
-/** The instances of a service that a stage asks for. @param more further instances to count */
+/** The number of a service's instances that a stage requires. @param extra further instances to count */
 export function shareOf(service: Service, stage: number, { active }: Pick<Timers, 'active'>, { head }: Observation, more = 0): number {
   const total = totalOf(service) + more;
   // Unaffected instances count until one accepts. Otherwise ever smaller steps would search a service that does not use the keys.
@@ -83,7 +83,7 @@ function select(
   };
 }
 
-/** What a user has to look at before more instances are selected. */
+/** Returns a pause if a user has to intervene before more instances are selected. */
 function obstacle(standings: readonly Standing[], { head }: Observation): Decision | null {
   const thinned = standings.find(({ service, lost }) => lost > service.active.length)?.service;
   if (thinned !== undefined) {
@@ -191,7 +191,7 @@ export function progress(services: readonly Service[], timers: Timers, seen: Obs
   const standings = services.map((service) => standingOf(service, timers, seen));
   const paused = obstacle(standings, seen);
   if (paused !== null) return paused;
-  // The recovery of an excused instance frees its place before its next report makes it count for the stage's share.
+  // The recovery of an excused instance frees its slot before its next report makes it count for the stage's share.
   const isRecovering = seen.connected.some((one) => timers.excused.has(one.instance) && !isDown(one));
   if (isRecovering && nowMs - timers.progress.atMs < planMs(head.plan.timeout)) return null;
   const selection = select(standings, head.stage, timers, seen);
@@ -203,7 +203,7 @@ export function progress(services: readonly Service[], timers: Timers, seen: Obs
     const text = `all instances${ofService(gone)} shut down, and none connected within ${head.plan.timeout}; resume continues without it`;
     return stop(head, 'pause', 'no-instances', text);
   }
-  // While one instance probes a shared value, the others are not missed.
+  // While one instance probes a shared value, the others are not needed yet.
   const down = blockers(isProbing(timers, seen) && timers.active.size > 0 ? standings.map((one) => ({ ...one, quota: 0 })) : standings);
   if (down.length > 0)
     return blocked(downText(down), timers.bakeEndMs !== null && timers.bakeEndMs <= nowMs ? timers.bakeEndMs : 0, timers, seen);

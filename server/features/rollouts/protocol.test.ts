@@ -220,7 +220,7 @@ test('a required plan is binding, also below, and only an emergency shortens its
   expect((await r.n.setPolicy({ rollout: { required: true }, except: [below.name] })).json['weaker']).toHaveLength(2);
 });
 
-test('asks the health URL only at an allowed host, and rolls back when it fails three times', async ({ onTestFinished }) => {
+test('requests the health URL only at an allowed host, and rolls back when it fails three times', async ({ onTestFinished }) => {
   const statuses = [503, 200, 500, 302, 500];
   const server = createServer((_, response) => void response.writeHead(statuses.shift() ?? 500).end()).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
@@ -286,7 +286,7 @@ test.each(['with', 'without'])('continues after a move to a group %s a replica a
   expect([event?.event, await r.next(instance)]).toEqual(['change', { id: null }]);
 });
 
-test('a stage is said to bake although one of its services does not use the keys', async () => {
+test('a stage is reported as baking although one of its services does not use the keys', async () => {
   const bed = await prepared();
   const connect = async (service: string, traits: string): Promise<string> =>
     bed.connect(undefined, { 'x-confman-service': service, 'x-confman-traits': traits });

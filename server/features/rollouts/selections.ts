@@ -17,7 +17,7 @@ export interface KnownRollout extends Omit<RolloutRow, 'instances'> {
 export interface Selection {
   readonly group: string;
   readonly index: number;
-  /** As `ReadAnswer.guard`. */
+  /** Epoch of the rules at the time of the read. */
   readonly guard?: number | undefined;
   readonly rollout: KnownRollout | null;
 }

@@ -96,7 +96,7 @@ test('a rollback that is under way can be forced once, and keeps its cause', asy
   expect([(await r.show()).immediate, await force('bob'), (await r.show()).immediate]).toEqual([false, 'open', true]);
 });
 
-test('says before the start who is not covered, and refuses what the policy does not allow', async () => {
+test('reports before the start who is not covered, and refuses what the policy does not allow', async () => {
   const r = await prepared({ rollout: { minInstances: 3, requireHealthCheck: true } });
   const [gone] = [await r.connect('vic', of('a')), await r.connect('vic', of('a')), await r.connect('vic', of('b', 'none'))];
   expect(await r.start()).toBe('health-check-required');
@@ -120,7 +120,7 @@ test('says before the start who is not covered, and refuses what the policy does
   for (const maxUnavailable of [0, '0%', '101%', '2']) expect(await r.start({ maxUnavailable })).toBe('invalid-body');
 });
 
-test('audits a policy that asks for less', async () => {
+test('audits a policy that requires less', async () => {
   const rollout = { minInstances: 3, requireHealthCheck: true, paceWrites: true };
   const { n } = await prepared({ rollout });
   const weaker = async (more: object): Promise<unknown> => (await n.setPolicy({ rollout: { ...rollout, ...more } })).json['weaker'];

@@ -10,7 +10,7 @@ export interface Service {
   stage: number;
   /** Selected, without a final report, and not excused. */
   readonly active: InstanceRow[];
-  /** Selected, and failing since before that, or gone before the candidate came. */
+  /** Selected, and failing since before that, or shut down before the candidate came. */
   excused: number;
   /** Connected, down, and not `active`. They count against `maxUnavailable`. */
   readonly down: Connected[];

@@ -1,4 +1,4 @@
-/** Finds the schemas of entries, has their values validated, and words the result. */
+/** Finds the schemas of entries, has their values validated, and formats the errors. */
 import type { EntryType } from '../../../lib/contract/model.ts';
 import { type InForce, type SchemaRule } from '../../../lib/contract/policy.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';

@@ -19,7 +19,7 @@ type Operations = readonly { readonly op: string; readonly key: string }[];
  * An inherited key may lose its own entry. A source keeps what a consumer requires even while that overrides it, because the two deletions
  * could otherwise pass at the same time.
  *
- * @throws ServiceError `required-key` if an operation deletes one
+ * @throws ServiceError `required-key` if an operation deletes a required key
  */
 export async function keepResolvedKeys(services: Services, call: Call, namespace: string, operations: Operations): Promise<void> {
   const { rules } = services;

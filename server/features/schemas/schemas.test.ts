@@ -69,7 +69,7 @@ describe('schemas', () => {
     expect((await put('yaml', '---\n5\n---\n')).statusCode).toBe(201);
   });
 
-  test('name the place of each error in JSON and YAML', async () => {
+  test('name the location of each error in JSON and YAML', async () => {
     const put = await withSchema({
       $defs: { port: { maximum: 9 } },
       properties: { 'a/b': { items: { $ref: '#/$defs/port' } } },

@@ -52,7 +52,7 @@ async function validateRestore(services: Services, call: WriteCall, { namespace,
     { type: 'revision', namespace, key, revision },
     withRestricted(linearizable(call), 'compare'),
   );
-  // The state machine refuses it, for good.
+  // The state machine always refuses to restore a purged revision.
   if (read.data?.purged === true) return;
   if (read.data === null || read.data.value === null)
     throw new ServiceError('revision-not-found', `${key} has no revision ${revision} with a value`, {}, { read });

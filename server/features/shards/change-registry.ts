@@ -144,7 +144,7 @@ async function change(services: Services, call: WriteCall, dryRun: boolean, { fr
 }
 
 /**
- * The call with an idempotency key for this attempt. `epoch-changed` is stored as an answer too, so each attempt needs its own key, which
+ * The call with an idempotency key for this attempt. `epoch-changed` is stored as a result too, so each attempt needs its own key, which
  * must be the same when the request is repeated.
  */
 function attemptOf(call: WriteCall, attempt: number): WriteCall {
@@ -168,7 +168,7 @@ function doneOf(written: Written, { epoch, moves }: Extract<Written['data'], { k
 
 /** The reason for which the state machine would refuse the change; null if it would accept it. */
 async function foreseen({ engine }: Services, registry: Registry, body: CommandBody): Promise<RefusedChange | null> {
-  // The undo of the previous change plays no part in judging the next one.
+  // The undo of the previous change plays no part in validating the next one.
   const record: RegistryRecord = { ...registry, undo: null };
   const judged = (outcome: RegistryChange): RefusedChange | null => (outcome.kind === 'refused' ? outcome : null);
   switch (body.type) {

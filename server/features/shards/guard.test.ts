@@ -1,6 +1,6 @@
 /**
- * Tests that no group accepts a write that was judged by old rules. A group learns of new rules by a command, or together with a range that
- * it receives.
+ * Tests that no group accepts a write that was validated against old rules. A group learns of new rules by a command, or together with a
+ * range that it receives.
  */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type Fate, GroupWorld } from '../../engine/testing/group-world.ts';
@@ -68,7 +68,7 @@ function route(prefix: string, group: string): void {
   resultOf(world.propose('default', { type: 'change-routes', expectedEpoch: registry.epoch, ...after, moves }));
 }
 
-test('who leads tells every group until it has heard, and whoever leads next tells it again', async () => {
+test('the leader sends the rules epoch to every group until it is confirmed, and the next leader sends it again', async () => {
   const one = driver();
   const epoch = changeRules();
   fates = ['no-leader', 'lose', 'lose-answer'];
@@ -78,7 +78,7 @@ test('who leads tells every group until it has heard, and whoever leads next tel
   }
   while (await one.step()) world.sleep(1_000);
   expect(told).toHaveLength(4);
-  // The last epoch that this driver told may be old, because another leader has changed the rules since.
+  // The last epoch that this driver sent may be old, because another leader has changed the rules since.
   leads = false;
   await one.step();
   const next = changeRules();
@@ -87,7 +87,7 @@ test('who leads tells every group until it has heard, and whoever leads next tel
   expect(guardOf('a')).toBe(next);
 });
 
-test('a range brings the rules along by which it was written before', async () => {
+test('a moved range brings along the rules epoch of its former group', async () => {
   const epoch = changeRules();
   route('x', 'a');
   // All `guard` commands are lost, so the group learns the epoch only with the range.

@@ -28,7 +28,7 @@ export class ShardJob {
   readonly #patience = new Map<string, MoveTimers>();
   /** Epoch of the registry at which each group was last found to have nothing left to clean up. */
   readonly #tidied = new Map<string, number>();
-  /** Epoch of the rules that each group was last told. */
+  /** Epoch of the rules that was last sent to each group. */
   readonly #told = new Map<string, number>();
   #nextTidyMs = 0;
   #led = false;

@@ -1,7 +1,7 @@
 /**
  * Drives one move as far as it goes. Nothing is remembered between two attempts: the logs of both groups and of `default` say how far the
- * move has come. Every step can be repeated, and two drivers can make the same step. What comes next depends on the groups' answers, never
- * on what was read before.
+ * move has come. Every step can be repeated, and two drivers can make the same step. What comes next depends on the groups' responses,
+ * never on what was read before.
  *
  *     copy rows into `to` -> fence in `from` -> copy the rest -> own in `to` -> flip in the registry -> release in `from`
  *     void in `to` -> lift the fence in `from` -> void in the registry -> drop in `to`
@@ -20,7 +20,7 @@ const RELEASE_ROWS = 500;
 const LITTLE_ROWS = 200;
 /** Most passes before the range is fenced anyway. Under a steady load, few rows might never be left. */
 const PASSES_MAX = 20;
-/** How long a move waits for an unreachable receiving group before it is called off, if its range is not fenced yet. */
+/** How long a move waits for an unreachable receiving group before it is aborted, if its range is not fenced yet. */
 const PATIENCE_MS = 30_000;
 /** Longest time that a stuck move may keep a range fenced. */
 const FENCE_PATIENCE_MS = 5_000;
@@ -104,7 +104,7 @@ export class MoveAttempt {
       if (!this.#ports.leads()) throw new Unreached();
     }
     const fence = await this.#range(this.#move.from, { type: 'fence-range', move: this.#move.id, range: this.#move.range });
-    // A lifted fence means that the move was called off before its range was fenced.
+    // A lifted fence means that the move was aborted before its range was fenced.
     if (fence?.state === 'lifted') return this.#callOff();
     if (fence?.state !== 'fenced') throw new Unreached();
     this.#patience.fencedAtMs ??= this.#ports.monotonicMs();
@@ -188,7 +188,7 @@ export class MoveAttempt {
   }
 
   /**
-   * Calls the move off by a command to the receiving group. If that group does not answer, a range that was never fenced can stay where it
+   * Aborts the move by a command to the receiving group. If that group does not respond, a range that was never fenced can stay where it
    * is.
    */
   async #callOff(): Promise<MoveOutcome> {
@@ -246,7 +246,7 @@ export class MoveAttempt {
   }
 }
 
-/** Result of a command. If its fate is unknown, the same command can be proposed again. */
+/** Proposes a command and returns its result. If the outcome is unknown, the same command can be proposed again. */
 async function proposed(ports: GroupClient, group: string, body: CommandBody): Promise<CommandResult> {
   const outcome = await ports.propose(group, body);
   if (outcome.kind !== 'applied' || outcome.applied.result === null) throw new Unreached();

@@ -8,7 +8,7 @@ import { entry, shardsFixture, valueIn, withToken } from './testing/shards-fixtu
 const bed = shardsFixture();
 
 describe('moves under way', () => {
-  test('are told step by step to whoever follows them, and to nobody whose key is limited to namespaces', async () => {
+  test('are reported step by step to subscribers, except those whose key is limited to namespaces', async () => {
     await bed().api.put(entry('a/1'), { value: '12345' });
     const follow = async (key: string): Promise<EventReader> =>
       EventReader.open(`${bed().urls[1]}/api/v1/events?topics=moves`, { authorization: `Bearer ${key}` });
@@ -55,7 +55,7 @@ test('a watch goes on over a move there and back between which nothing was writt
   stream.close();
 });
 
-describe('a group that ends', () => {
+describe('a retired group', () => {
   test('is still found in audit and watches, wherever a page, a stream or a token was made', async () => {
     const before = await bed().api.get('/api/v1/namespaces');
     await bed().group('g');

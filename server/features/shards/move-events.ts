@@ -6,7 +6,7 @@ import type { Services } from '../../services/context.ts';
 import { withProgress } from './registry.ts';
 import type { StreamEvent } from '../../services/streams/stream-event.ts';
 
-/** Interval at which the groups of a running move are asked for its progress. */
+/** Interval at which the groups of a running move are polled for its progress. */
 export const PROGRESS_MS = 250;
 
 export class MovesFollower {
@@ -22,7 +22,7 @@ export class MovesFollower {
     this.#call = call;
   }
 
-  /** Whether a move is running, so that its progress has to be asked for. */
+  /** Whether a move is running, so that its progress has to be polled. */
   get polls(): boolean {
     return this.#isOpen;
   }

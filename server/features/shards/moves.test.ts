@@ -1,6 +1,6 @@
 /**
- * Tests moves between three groups. Replicas lag, proposals or their answers get lost, and drivers die between any two steps, while clients
- * write to whichever group an old registry names.
+ * Tests moves between three groups. Replicas lag, proposals or their responses get lost, and drivers die between any two steps, while
+ * clients write to whichever group an old registry names.
  */
 import { describe, expect, test } from 'vitest';
 import { type Fate, GroupWorld } from '../../engine/testing/group-world.ts';
@@ -25,7 +25,7 @@ function chanceOf(seed: number): (below: number) => number {
   };
 }
 
-/** Ports on which each call may fail, or be the last one before the driver dies. */
+/** A group client on which each call may fail, or be the last one before the driver dies. */
 function portsOf(world: GroupWorld, chance: (below: number) => number, trouble: { on: boolean }, between: () => void): GroupClient {
   const attempt = async <T>(work: () => T): Promise<T> => {
     await Promise.resolve();
@@ -127,7 +127,7 @@ async function run(seed: number): Promise<Run> {
 }
 
 describe('moves', () => {
-  test('lose and double nothing, whatever fails and whoever dies', async () => {
+  test('lose and duplicate nothing under any failure or crash', async () => {
     const sum = { done: 0, undone: 0, writes: 0, refused: 0, ledger: 0 };
     for (let seed = 1; seed <= 5; seed += 1) {
       try {

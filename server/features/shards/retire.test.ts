@@ -14,7 +14,7 @@ const EXPIRE: CommandBody = { ...EXPIRE_NOTHING, revisionsPerKey: 100, rowsMax: 
 
 class Crash extends Error {}
 
-/** Ports of a driver that dies at a step: before it for even numbers, after it for odd ones. */
+/** Group client of a driver that dies at a step: before it for even numbers, after it for odd ones. */
 function portsOf(world: GroupWorld, dies: { at: number }): GroupClient {
   const step = async <T>(work: () => T): Promise<T> => {
     await Promise.resolve();
@@ -86,7 +86,7 @@ async function withPast(): Promise<GroupWorld> {
   return world;
 }
 
-describe('the end of a group', () => {
+describe('the retirement of a group', () => {
   test('hands its audit and its changes over, wherever its driver dies', async () => {
     let died = 0;
     for (let at = 0; ; at += 1) {
@@ -116,7 +116,7 @@ describe('the end of a group', () => {
     expect(died).toBeGreaterThan(10);
   }, 120_000);
 
-  test('is over with a seal, behind which nothing happens in it', async () => {
+  test('seals its log, after which nothing changes in it', async () => {
     const world = await withPast();
     const before = world.readLatest('a', AUDIT).data.rows.length;
     const sealed = resultOf(world.propose('a', { type: 'seal-group' }));
@@ -128,7 +128,7 @@ describe('the end of a group', () => {
     world.close();
   });
 
-  test('takes a page only where it follows, only of a group that retires, and lets no group go without its history', async () => {
+  test('accepts pages only in order and from a retiring group, and removes no group without its history', async () => {
     const world = await withPast();
     const page = { before: 5, after: 9, final: { term: 1, index: 3 }, auditFloorIndex: 0, historyFloorIndex: 0, events: [] };
     const take = (group: string, more: object): unknown =>
@@ -146,7 +146,7 @@ describe('the end of a group', () => {
     world.close();
   });
 
-  test('leaves what retention drops when it is old: values first, then events', async () => {
+  test('leaves an archive that retention drops when it is old: values first, then events', async () => {
     const world = await withPast();
     await settled(world);
     const events = world.readLatest('default', { ...AUDIT, of: 'a' }).data.rows.length;

@@ -47,7 +47,7 @@ export async function retire(ports: GroupClient, group: string): Promise<boolean
   return removed?.kind === 'registry';
 }
 
-/** Copies the next page of history. Null if the group could not be reached or is not ready for it. */
+/** Proposes a command and returns the resulting archive record. Null if the group could not be reached or is not ready for it. */
 async function archiveAfter(ports: GroupClient, group: string, body: CommandBody): Promise<ArchiveRecord | null> {
   const result = await appliedOf(ports, group, body);
   return result?.kind === 'archive' ? result.record : null;

@@ -7,7 +7,7 @@ import { entry, shardsFixture, valueIn, withToken } from './testing/shards-fixtu
 const bed = shardsFixture();
 
 describe('a cluster with one group', () => {
-  test('says so, and speaks plain tokens', async () => {
+  test('reports one group, and uses plain tokens', async () => {
     const registry = await bed().api.get('/api/v1/cluster/registry');
     expect(registry.json).toMatchObject({ epoch: 0, groups: [{ id: 'default', partitions: 256 }], routes: [], moves: [] });
     expect(registry.version).toMatch(/^\d+:\d+$/);
@@ -16,7 +16,7 @@ describe('a cluster with one group', () => {
 });
 
 describe('a cluster with several groups', () => {
-  test('keeps a namespace in the group that it is routed to, and says so in the version', async () => {
+  test('keeps a namespace in the group that it is routed to, and names that group in the version', async () => {
     expect((await bed().group('payments')).json).toMatchObject({ epoch: 1, moves: [] });
     const announced = await bed().routed('teams/payments', 'payments');
     expect([announced.status, announced.json['moves']]).toMatchObject([202, [{ id: 'm2-1', from: 'default', to: 'payments' }]]);
@@ -36,7 +36,7 @@ describe('a cluster with several groups', () => {
     expect(place.json).toMatchObject({ group: 'payments', by: 'prefix', prefix: 'teams/payments' });
   });
 
-  test('takes what was written along, with its versions, and honours tokens from before', async () => {
+  test('moves existing data, with its versions, and honours tokens from before', async () => {
     const first = await bed().api.put(entry('a/b'), { value: 'one' });
     const second = await bed().api.put(entry('a/b'), { value: 'two' });
     await bed().group('g');
@@ -55,7 +55,7 @@ describe('a cluster with several groups', () => {
     expect((history.json['items'] as { revision: number }[]).map(({ revision }) => revision)).toEqual([4, 3, 2, 1]);
   });
 
-  test('lets the element of one group neither block nor count on another', async () => {
+  test('applies each element of a token only to its own group', async () => {
     await bed().group('g');
     await bed().routed('a', 'g');
     const put = await bed().api.put(entry('a'), { value: '1' });
@@ -97,7 +97,7 @@ describe('a cluster with several groups', () => {
     expectProblem(await bed().api.get(entry('a'), withToken('nowhere=1:1')), 'version-of-unknown-group');
   });
 
-  test('holds what concerns a range that is changing hands, and serves it afterwards', async () => {
+  test('makes requests for a moving range wait, and serves them afterwards', async () => {
     await bed().api.put(entry('a'), { value: '1' });
     await bed().group('g');
     expect((await bed().api.put('/api/v1/cluster/routes', { prefix: 'a', group: 'g' })).status).toBe(202);
@@ -122,7 +122,7 @@ describe('a cluster with several groups', () => {
     expect(free.status).toBe(201);
   });
 
-  test('gives the first answer to a repeated write, also after its namespace has moved', async () => {
+  test('gives the first response to a repeated write, also after its namespace has moved', async () => {
     const headers = { 'idempotency-key': 'once' };
     const first = await bed().api.put(entry('a'), { value: '1' }, { headers });
     await bed().group('g');
@@ -133,7 +133,7 @@ describe('a cluster with several groups', () => {
   });
 });
 
-describe('answers that span groups', () => {
+describe('responses that span groups', () => {
   const names = ['a/1', 'b/1', 'b/2', 'c/1', 'd/1', 'd/2', 'e/1'];
 
   async function spread(): Promise<string> {
@@ -166,7 +166,7 @@ describe('answers that span groups', () => {
     return items;
   }
 
-  test('are whole, in order, and carry a version of every group', async () => {
+  test('are complete, in order, and carry a version of every group', async () => {
     const token = await spread();
     for (const url of bed().urls) {
       expect((await all('/api/v1/namespaces', token, url)).map(({ namespace }) => namespace)).toEqual(names);
@@ -207,7 +207,7 @@ describe('answers that span groups', () => {
     expect(exported).toEqual(names.toReversed());
   });
 
-  test('end a cursor of a search when namespaces have changed hands since', async () => {
+  test('invalidate a search cursor when namespaces have moved since', async () => {
     const token = await spread();
     const first = await bed().api.get('/api/v1/configs?limit=2', withToken(token));
     const path = `/api/v1/configs?limit=2&cursor=${String(first.json['nextCursor'])}`;
@@ -216,7 +216,7 @@ describe('answers that span groups', () => {
     expectProblem(await bed().api.get(path), 'cursor-expired');
   });
 
-  test('fail as a whole when one group has nothing to say', async () => {
+  test('fail as a whole when one group cannot respond', async () => {
     await spread();
     bed().apis.cluster.quorum = false;
     const answer = await bed().api.get('/api/v1/namespaces', {
@@ -268,7 +268,7 @@ describe('answers that span groups', () => {
 });
 
 describe('a node without a replica of a group', () => {
-  test('lets another one answer, also a relayed request', async () => {
+  test('lets another node respond, also to a relayed request', async () => {
     bed().apis.cluster.engine('n1').without.add('g');
     const made = await bed().api.post('/api/v1/cluster/groups', { id: 'g', members: ['n2', 'n3'] }, { url: bed().urls[1] });
     expect(made.status).toBe(201);
@@ -305,7 +305,7 @@ describe('changes of the registry', () => {
     expect(spread.json['moves']).toHaveLength(1);
   });
 
-  test('are refused in a dry run for every reason that the deed would be', async () => {
+  test('are refused in a dry run for every reason that the real change would be', async () => {
     const { api } = bed();
     await bed().group('g');
     expectProblem(await api.post('/api/v1/cluster/groups?dryRun=true', { id: 'g' }), 'group-exists');
@@ -341,7 +341,7 @@ describe('changes of the registry', () => {
   });
 });
 
-test('a changed rule names the groups that have not heard of it', async () => {
+test('a changed rule names the groups that have not confirmed it', async () => {
   const { cluster } = bed().apis;
   cluster.raiseLevel();
   await bed().group('g');

@@ -37,8 +37,8 @@ const READS = {
   'the audit': '/api/v1/audit?namespace=ta',
 } as const;
 
-describe('a version as the body of a write gives it', () => {
-  test('is never missed by a read, whatever the registry of the node that is asked says', async () => {
+describe('a version from the response body of a write', () => {
+  test('is never missed by a read, however old the registry of the serving node is', async () => {
     for (const id of ['a', 'b']) await bed().group(id);
     await bed().routed('ta', 'a');
     const old = await put('old');
@@ -58,7 +58,7 @@ describe('a version as the body of a write gives it', () => {
     expect(
       (await bed().api.send('HEAD', entry('ta'), { url: bed().urls[2], ...withToken(version, { 'x-confman-max-wait': '60ms' }) })).status,
     ).toBe(503);
-    // If the caller allows it, the leader answers instead.
+    // If the caller allows it, the leader responds instead.
     expect((await late(entry('ta'), version, { 'x-confman-on-timeout': 'forward' })).json['value']).toBe('new');
     // An eventual read gets the old value.
     expect((await late(entry('ta'), version, { 'x-confman-consistency': 'eventual' })).json['value']).toBe('old');
@@ -86,7 +86,7 @@ describe('a version as the body of a write gives it', () => {
     expect((await late(entry('ta'), back)).json['value']).toBe('third');
   });
 
-  test('of another namespace asks nobody where a replica of its group can tell, and the leader once where there is none', async () => {
+  test('of another namespace costs no request if a local replica of its group can decide, and one to the leader if there is none', async () => {
     const { cluster } = bed().apis;
     const late3 = cluster.engine('n3');
     late3.without.add('far');
@@ -99,7 +99,7 @@ describe('a version as the body of a write gives it', () => {
       await bed().group(id);
       await bed().routed('ta', id);
       await bed().api.put(entry('other'), { value: '1' });
-      // This node's replica of `a` knows which ranges its group has received, so it need not ask.
+      // This node's replica of `a` knows which ranges its group has received, so it sends no request.
       const first = await put('1');
       expect([id, await asked(String(first.json['version']))]).toEqual([id, id === 'a' ? 0 : 1]);
       late3.holdApply(true, 'a');
@@ -185,7 +185,7 @@ describe('a whole token from a node with an old registry', () => {
 });
 
 describe('a precondition with the version of a group that this node does not know yet', () => {
-  test('is judged by the registry of the cluster', async () => {
+  test('is evaluated against the registry of the cluster', async () => {
     hold(true);
     await bed().group('a');
     await bed().routed('ta', 'a');
@@ -204,7 +204,7 @@ describe('a precondition with the version of a group that this node does not kno
     expectProblem(await bed().api.put(entry('ta'), { value: '2' }, unknown), 'invalid-version-token');
   });
 
-  test('is judged by a dry run as by the write', async () => {
+  test('is evaluated by a dry run as by the write', async () => {
     await put('1');
     hold(true);
     const version = String((await put('2')).json['version']);
@@ -271,7 +271,7 @@ describe('changes of a namespace that has moved', () => {
     resumed.close();
   });
 
-  test('are whole from a version on that was given before the move', async () => {
+  test('are complete from a version that was issued before the move', async () => {
     for (const id of ['a', 'b']) await bed().group(id);
     await bed().routed('ta', 'a');
     for (const [from, to] of [
@@ -291,7 +291,7 @@ describe('changes of a namespace that has moved', () => {
     }
   });
 
-  test('are not told again by the group that gave it away, when the stream begins behind the move', async () => {
+  test('are not sent again by their former group when the stream begins after the move', async () => {
     for (const id of ['a', 'b']) await bed().group(id);
     await bed().routed('ta', 'a');
     await put('first');

@@ -192,7 +192,7 @@ class World {
     for (const [prefix, to] of this.#routes) if (to === group) await this.#move(prefix, 'default');
     await this.#ok('DELETE', `/api/v1/cluster/groups/${group}`);
     await this.#mover.retire(group);
-    // The writer's node looks at the registry again.
+    // The writer's node reads the registry again.
     this.#laterMs += 25;
     this.#groups.splice(this.#groups.indexOf(group), 1);
   }
@@ -231,7 +231,7 @@ function isDone(one: Subscriber): boolean {
 function judge(one: Subscriber, isRestricted: boolean): void {
   const [seen, gap] = [changesOf(one), gapOf(one)];
   if (gap !== undefined) expect(gap.data['restricted'] === true ? isRestricted && one.restricted === 'refuse' : one.mayExpire).toBe(true);
-  // Groups have no order among each other, except for a namespace that moves. A stream that has ended has a beginning of each order.
+  // Groups have no order among each other, except for a namespace that moves. A stream that has ended has a prefix of each order.
   const orders = [(event: Seen) => event.changes[0]?.namespace, (event: Seen) => parseToken(event.version)[0]?.group];
   for (const orderOf of orders) {
     for (const order of new Set([...seen, ...one.due].map(orderOf))) {

@@ -129,7 +129,7 @@ class ConsoleStream {
     });
     this.#sink.onClose(unlisten);
     for (let caller = this.#caller(); caller !== null; caller = this.#caller()) {
-      // The status must not wait for a group that is away.
+      // The status must not wait for a group that is unreachable.
       dispatcher.ready().catch(() => undefined);
       const restart = this.#restartAt(missing);
       if (restart !== null) {

@@ -15,7 +15,7 @@ import { toEntry } from '../../services/rows.ts';
 import { type KnownReader, type Readers, mergeReaders } from '../../services/streams/readers.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 
-/** Longest time that another node may take to answer. Nodes that take longer are named in the result. */
+/** Longest time that another node may take to respond. Nodes that take longer are named in the result. */
 const ASK_MS = 1_000;
 const ROWS_MAX = 1_000;
 /** Time that a reader has to confirm a revision. */
@@ -24,7 +24,7 @@ const STALLED_MS = 30_000;
 const REVISIONS_MAX = 20;
 
 export interface ReadersInput {
-  /** Namespace whose readers are wanted; null if only the revision is. */
+  /** Namespace whose readers are listed; null to get only the revision. */
   readonly namespace: string | null;
   readonly key: string | null;
   /** Finds the instances that do not run the current values. */
@@ -64,7 +64,7 @@ export async function listReaders(services: Services, readers: Readers, call: Ca
     entryRevision: entry?.data.revision ?? null,
     stalled: rows.filter(({ stalled }) => stalled).length,
     counts: { has: count('has'), told: count('told'), behind: count('behind') },
-    // The node that collects the parts cuts the whole list to its limit.
+    // The node that collects the parts truncates the whole list to its limit.
     readers: rows.toSorted((a, b) => order(a) - order(b) || (a.name < b.name ? -1 : 1)).slice(0, isPart ? rows.length : ROWS_MAX),
     missing: answers.filter(({ list }) => list === null).map(({ node }) => node),
     revision: [readers.revision, ...answers.map(({ list }) => list?.revision ?? '')].join(),

@@ -1,4 +1,4 @@
-/** Tells a stream that the list of readers may have changed (topic `readers`), so that the console loads it again. */
+/** Notifies a stream that the list of readers may have changed (topic `readers`), so that the console loads it again. */
 import type { ReadersEvent } from '../../../lib/contract/schemas/readers.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
@@ -6,7 +6,7 @@ import { listReaders } from './list-readers.ts';
 import type { Readers } from '../../services/streams/readers.ts';
 import type { Alarm, StreamEvent } from '../../services/streams/stream-event.ts';
 
-/** Shortest interval between two questions to all nodes, and between two events. */
+/** Shortest interval between two polls of all nodes, and between two events. */
 export const READERS_MS = 1_000;
 
 export class ReadersFollower {
@@ -25,7 +25,7 @@ export class ReadersFollower {
     this.#alarm = alarm;
   }
 
-  /** Returns at once: a node that is away must not delay the stream's other events. */
+  /** Returns at once: a node that is unreachable must not delay the stream's other events. */
   next(): readonly StreamEvent[] {
     const nowMs = this.#services.sources.monotonicMs();
     if (nowMs - this.#askedMs >= READERS_MS) {
@@ -45,7 +45,7 @@ export class ReadersFollower {
       this.#revision = revision;
       this.#alarm.wake();
     } catch {
-      // The caller has lost access or is gone, and the stream itself will end.
+      // The caller has lost access or has disconnected, and the stream itself will end.
     }
   }
 }

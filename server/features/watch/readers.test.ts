@@ -31,7 +31,7 @@ function client(node: number, name?: string): ConfmanClient {
   return createClient({ endpoints: [urls[node] ?? ''], key: apis.adminKey, headers });
 }
 
-test('every node says who has an entry as it is now, who was told, and who is behind', async () => {
+test('every node lists who has the current entry, who was only sent it, and who is behind', async () => {
   const writer = client(0);
   await writer.config.put('shop', 'k', { value: '1' });
   const first = await writer.config.get('shop', 'k');
@@ -125,7 +125,7 @@ test('a lagging node does not count readers for a revision older than the reques
   });
 });
 
-test('the stream of the console tells when anything about readers has changed, and nobody reports what he may not read', async () => {
+test('the console stream announces changes of readers, and nobody can report on a namespace without read access', async () => {
   const events = client(0).events({ topics: ['readers'], signal: ending.signal });
   const revisions: string[] = [];
   void (async () => {

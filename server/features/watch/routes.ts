@@ -33,7 +33,7 @@ async function streaming(
   if (!accepts(request.headers.accept, EVENT_STREAM))
     throw new ServiceError('not-acceptable', `this is an event stream: accept ${EVENT_STREAM}`);
   const release = api.takeStream();
-  // The place is free again when the connection ends, on whichever side.
+  // The stream slot is free again when the connection ends, on whichever side.
   if (reply.raw.destroyed) release();
   else reply.raw.on('close', release);
   try {

@@ -11,7 +11,7 @@ const escaped = (text: string): string => text.replaceAll('&', '&amp;').replaceA
 /** Slack has no escape for formatting, mentions and bare links, but leaves inline code alone. */
 const literal = (text: string): string => `\`${escaped(text).replaceAll('`', "'").replaceAll(/\s+/g, ' ')}\``;
 
-/** @param title that of the event's change request */
+/** @param title the title of the event's change request */
 export function slackLine({ type, data: { namespace, key, changes = [], actor, message, url } }: Message, title: string | null): string {
   const keys = changes.map((change) => change.key).filter((one) => one !== null);
   const names = [namespace, key, ...keys.slice(0, KEYS_SHOWN), title].filter((name) => name !== null).map(literal);

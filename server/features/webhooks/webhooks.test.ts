@@ -61,7 +61,7 @@ test('a receiver that hangs delays no other, and a new leader resumes from the r
   expect(receiver.requests).toHaveLength(2);
 });
 
-test('keeps the order of a namespace over several pages, two moves and the end of a group', async () => {
+test('keeps the order of a namespace over several pages, two moves and the retirement of a group', async () => {
   const { api } = bed();
   const { received } = await subscribe({ paused: true, namespaces: ['shop'] });
   await bed().group('g');

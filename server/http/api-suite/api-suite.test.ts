@@ -1,4 +1,4 @@
-/** Runs what a log can break of the API suite on three replicas of the test engine. Its requests go to the leader. */
+/** Runs the parts of the API suite that depend on the log, on three replicas of the test engine. Its requests go to the leader. */
 import { afterAll, beforeAll } from 'vitest';
 import { startTestApis } from '../../features/testing/test-api.ts';
 import { runApiSuite } from './run-api-suite.ts';

@@ -1,4 +1,4 @@
-/** Backups: one complete file, with everything that was acknowledged before it was asked for. */
+/** Backups: one complete file, with everything that was acknowledged before it was requested. */
 import { describe, expect, test } from 'vitest';
 import { entryPath } from '../../../lib/contract/api-paths.ts';
 import { type BackupHeader, BackupReader } from '../../libraries/backup/format.ts';
@@ -26,7 +26,7 @@ export function backupSuite(api: SuiteApi, target: SuiteTarget): void {
   }
 
   describe('backup', () => {
-    test('is one whole file of a state with everything acknowledged before, and says its version', async () => {
+    test('is one whole file of a state with everything acknowledged before, and reports its version', async () => {
       const [namespace, value] = [fresh('backup'), fresh('value')];
       const put = await api.put(entryPath(namespace, 'a'), { value });
       const { response, header, state } = await backup();
@@ -50,7 +50,7 @@ export function backupSuite(api: SuiteApi, target: SuiteTarget): void {
       }
     });
 
-    test('takes what a node has when told so, and obeys versions', async () => {
+    test('uses the local state of a node on request, and honours versions', async () => {
       const { token } = await api.put(entryPath(fresh('backup'), 'a'), { value: 'v' });
       const { response } = await backup({ 'x-confman-consistency': 'eventual' });
       expect(response.headers.get('x-confman-consistency')).toBe('eventual');
@@ -66,7 +66,7 @@ export function backupSuite(api: SuiteApi, target: SuiteTarget): void {
         expect((await backup({ 'x-confman-consistency': 'eventual' })).header.groups).toHaveLength(1);
     });
 
-    test('is for administrators of everything only', async () => {
+    test('is only for cluster administrators', async () => {
       for (const { secret } of [await api.key('viewer'), await api.key('editor'), await api.key('admin', ['backup'])])
         expectProblem(await api.post('/api/v1/backup', undefined, { key: secret }), 'forbidden');
       expectProblem(await api.post('/api/v1/backup', undefined, { key: null }), 'unauthenticated');

@@ -1,4 +1,4 @@
-/** The hybrid clock as clients see it: a write that sends back an earlier answer's clock value is ordered after it. */
+/** The hybrid clock as clients see it: a write that sends back an earlier response's clock value is ordered after it. */
 import { describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
 import { type SuiteAnswer, type SuiteApi, expectProblem, fresh } from '../testing/suite-api.ts';

@@ -25,7 +25,7 @@ export function compareSuite(api: SuiteApi): void {
     });
 
   describe('namespaces side by side', () => {
-    test('say of each key what differs, which is missing and since when, and no value', async () => {
+    test('report for each key what differs, where it is missing and since when, but no value', async () => {
       const [staging, prod] = [fresh('staging'), fresh('prod')];
       await write(staging, { same: 'x', other: '1', own: '1', 'db/url': LONG, gone: 'v', é: 'v' });
       const { token } = await write(prod, { same: 'x', other: '2', own: '2', 'database/url': LONG, gone: 'v', number: '1' });
@@ -75,7 +75,7 @@ export function compareSuite(api: SuiteApi): void {
       });
     });
 
-    test('are asked by one to six names, each readable', async () => {
+    test('take one to six names, each of which must be readable', async () => {
       const [a, b] = [fresh('a'), fresh('b')];
       await write(a, { k: 'v' });
       await write(b, { k: 'v' });

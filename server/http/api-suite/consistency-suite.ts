@@ -1,4 +1,4 @@
-/** Version tokens and consistency modes, as any healthy cluster shows them. Waits are tested too if a follower can be held. */
+/** Version tokens and consistency modes, as any healthy cluster shows them. Waits are tested too if a follower can be paused. */
 import { request as httpRequest } from 'node:http';
 import { afterEach, describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
@@ -12,7 +12,7 @@ const historyOf = (answer: SuiteAnswer): string => answer.token.split('/')[0] ??
 
 export function consistencySuite(api: SuiteApi, target: SuiteTarget): void {
   describe('tokens', () => {
-    test('come with every authenticated answer, whatever it says', async () => {
+    test('come with every authenticated response, whatever its status', async () => {
       const path = entryPath(fresh('tokens'), 'k');
       const answers = [
         await api.put(path, { value: 'v' }),
@@ -154,7 +154,7 @@ export function consistencySuite(api: SuiteApi, target: SuiteTarget): void {
   });
 
   describe('modes', () => {
-    test('are what was asked, and reported as given', async () => {
+    test('are applied as requested, and reported', async () => {
       const path = entryPath(fresh('modes'), 'k');
       const put = await api.put(path, { value: 'v' });
       const mode = async (headers: Readonly<Record<string, string>>): Promise<string | null> =>
@@ -217,13 +217,13 @@ export function consistencySuite(api: SuiteApi, target: SuiteTarget): void {
       expectProblem(await api.get('/api/v1/namespaces?minVersion=1:1&minVersion=1:1'), 'invalid-parameter');
     });
 
-    test('name a node that cannot answer', async () => {
+    test('name a node that cannot respond', async () => {
       expect(
         expectProblem(await api.get('/api/v1/namespaces', { headers: { 'x-confman-node': 'nobody' } }), 'node-unreachable')['node'],
       ).toBe('nobody');
     });
 
-    test('hold for a write too: it is judged after the version', async () => {
+    test('apply to a write too, which is evaluated after the version', async () => {
       const path = entryPath(fresh('modes'), 'k');
       const put = await api.put(path, { value: 'v' });
       const next = await api.put(path, { value: 'w' }, { headers: { 'x-confman-min-version': put.token, 'if-match': `"${put.version}"` } });
@@ -265,7 +265,7 @@ function heldFollowerSuite(api: SuiteApi, target: SuiteTarget, follower: () => {
       expect((await api.get('/api/v1/session', { url, key: `${key}x`, headers: future })).status).toBe(401);
     });
 
-    test('serves old state only to whoever asks for no more', async () => {
+    test('serves old state only to reads that allow it', async () => {
       const { url, node } = follower();
       const path = entryPath(fresh('held'), 'k');
       const old = await api.put(path, { value: 'old' });
@@ -306,7 +306,7 @@ function heldFollowerSuite(api: SuiteApi, target: SuiteTarget, follower: () => {
       expect([there.status, there.json['value']]).toEqual([200, 'new']);
     });
 
-    test('answers at once when it is released, and decides 404, 304 and empty lists after the wait', async () => {
+    test('responds at once when it resumes, and decides 404, 304 and empty lists after the wait', async () => {
       const { url } = follower();
       const namespace = fresh('held');
       const path = entryPath(namespace, 'k');

@@ -1,4 +1,4 @@
-/** Entries: answers to writes, and what later reads return. */
+/** Entries: responses to writes, and what later reads return. */
 import { describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
 import { type SuiteApi, type SuiteTarget, expectProblem, firstError, fresh } from '../testing/suite-api.ts';
@@ -56,7 +56,7 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
       expect(again.json['revision']).toBe(4);
     });
 
-    test('keeps the type of an entry that stands among hundreds of texts, and judges its value by it', async () => {
+    test('keeps the type of an entry that stands among hundreds of texts, and validates its value by it', async () => {
       const namespace = fresh('entries');
       const path = entryPath(namespace, 'typed');
       await api.put(path, { value: '{"a":1}', type: 'json' });
@@ -84,7 +84,7 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
       expect((list.json['items'] as readonly { key: string }[]).map((entry) => entry.key)).toEqual([key]);
     });
 
-    test('say how a name with a slash is written, to whoever writes it plainly', async () => {
+    test('explains how to encode a slash in a name if it is sent unencoded', async () => {
       for (const path of ['/api/v1/namespaces/shop/prod/config/k', '/api/v1/namespaces/shop/config/db/pool/url'])
         expect(expectProblem(await api.get(path), 'not-found')['detail']).toContain('?namespace=shop/prod&key=db/url');
     });
@@ -121,7 +121,7 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
       expect(firstError(answer)['parameter']).toBe(parameter);
     });
 
-    test('answers HEAD as GET, without the body', async () => {
+    test('responds to HEAD as to GET, without the body', async () => {
       const path = entryPath(fresh('head'), 'k');
       const put = await api.put(path, { value: 'v' });
       const headers = { 'x-confman-min-version': put.token };
@@ -143,7 +143,7 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
       expect([missing.status, missing.text, missing.token === '']).toEqual([404, '', false]);
     });
 
-    test('answers 304 to whoever has the version, per representation', async () => {
+    test('returns 304 to a caller that has the version, per representation', async () => {
       const path = entryPath(fresh('etag'), 'k');
       const put = await api.put(path, { value: 'v' });
       const min = { 'x-confman-min-version': put.token };
@@ -177,7 +177,7 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
       );
     });
 
-    test('keeps the type of an entry unless told otherwise, and holds values to it', async () => {
+    test('keeps the type of an entry unless another is given, and validates values against it', async () => {
       const path = entryPath(fresh('types'), 'k');
       const put = await api.put(path, { value: '{"a":1}', type: 'json' });
       expect(put.json['type']).toBe('json');
@@ -198,7 +198,7 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
       }
     });
 
-    test('judges a large value too', async () => {
+    test('validates a large value too', async () => {
       const path = entryPath(fresh('large'), 'k');
       const value = `[${'1,'.repeat(100_000)}1]`;
       expect((await api.put(path, { value, type: 'json' })).status).toBe(201);
@@ -207,7 +207,7 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
       expect(firstError(broken)).toMatchObject({ line: 1, column: value.length + 1 });
     });
 
-    test('judges a dry run and changes nothing', async () => {
+    test('validates a dry run and changes nothing', async () => {
       const path = entryPath(fresh('dry'), 'k');
       const dry = await api.put(`${path}?dryRun=true`, { value: '1', type: 'number' });
       expect([dry.status, dry.json]).toEqual([
@@ -241,7 +241,7 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
       const body = expectProblem(lost, 'version-conflict');
       expect(lost.status).toBe(412);
       expect(body['current']).toMatchObject({ value: 'two', version: second.version, revision: 2 });
-      // The answer's version is the index at which the write was refused, which is later than the entry's.
+      // The response's version is the index at which the write was refused, which is later than the entry's.
       expect(Number(lost.version.split(':')[1])).toBeGreaterThan(Number(second.version.split(':')[1]));
       expectProblem(await api.delete(path, { headers: { 'if-match': `"${first.version}"` } }), 'version-conflict');
       expect((await api.delete(path, { headers: { 'if-match': `"${second.version}"` } })).status).toBe(200);
@@ -259,7 +259,7 @@ export function entriesSuite(api: SuiteApi, target: SuiteTarget): void {
       expect(expectProblem(await api.put(path, { value: 'two' }, create), 'version-conflict')['current']).toMatchObject({ value: 'one' });
     });
 
-    test('decide exactly one of many', async () => {
+    test('let exactly one of many concurrent writes succeed', async () => {
       const path = entryPath(fresh('race'), 'k');
       const answers = await Promise.all(
         Array.from({ length: 8 }, (_, at) => api.put(path, { value: String(at) }, { headers: { 'if-none-match': '*' } })),

@@ -1,4 +1,4 @@
-/** Runs what a log can break of the API suite on clusters with a shared log. */
+/** Runs the parts of the API suite that depend on the log, on clusters with a shared log. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { RealCluster } from '../../../e2e/cluster/cluster.ts';
 import type { NodeProcess } from '../../../e2e/cluster/node-process.ts';
@@ -44,7 +44,7 @@ function suiteOver(kind: string, start: () => Promise<Store>, batchBytesMax?: nu
     'log',
   );
 
-  test('what a shared log cannot do is refused with what is possible', async () => {
+  test('an operation that a shared log does not support is refused with an alternative', async () => {
     const group = await cluster.api(leader, '/cluster/groups', { method: 'POST', body: { id: 'g1' } });
     expect([group.status, group.json]).toMatchObject([501, { code: 'engine-unsupported' }]);
     const added = await cluster.api(leader, '/cluster/members', { method: 'POST', body: { id: 'n4', peer: 'n4:1', url: 'http://n4:1' } });
@@ -52,7 +52,7 @@ function suiteOver(kind: string, start: () => Promise<Store>, batchBytesMax?: nu
     expect(added.text).toContain('--log');
   });
 
-  test('the status says what keeps the log', async () => {
+  test('the status names the log store', async () => {
     await expect.poll(async () => (await cluster.status(leader)).cluster.store?.name, { timeout: 20_000 }).toMatch(kind);
   });
 

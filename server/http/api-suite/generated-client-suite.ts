@@ -13,7 +13,7 @@ import { openapiViolations } from '../../features/api-reference/testing/openapi-
 const COMPILER = join(import.meta.dirname, '../../../node_modules/.bin/tsc');
 const OPTIONS = '--strict --target es2022 --module nodenext --lib es2023,dom,dom.iterable --types --ignoreConfig --outDir out'.split(' ');
 
-/** A program that uses the generated client. The compiler checks bodies, parameters and answers against its types. */
+/** A program that uses the generated client. The compiler checks bodies, parameters and responses against its types. */
 const PROGRAM = `
 import { Api, type Entry, type PutAccessRuleRequest, type Revision, type WriteAnswer } from './api.js';
 

@@ -41,7 +41,7 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
       expectProblem(await api.get(`${entryPath(fresh('history'), 'never')}/history`, LATEST), 'entry-not-found');
     });
 
-    test('gives an old revision, and says which are kept', async () => {
+    test('returns an old revision, and reports which are retained', async () => {
       const path = entryPath(fresh('history'), 'k');
       const first = await api.put(path, { value: 'one' });
       await api.put(path, { value: 'two' });
@@ -242,7 +242,7 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
       expect(second.json['nextCursor']).toBeNull();
     });
 
-    test('leave values out when told to, and find by prefix', async () => {
+    test('leave values out on request, and find by prefix', async () => {
       const namespace = fresh('list');
       await api.put(entryPath(namespace, 'a/1'), { value: 'x' });
       await api.put(entryPath(namespace, 'b/1'), { value: 'y' });

@@ -7,7 +7,7 @@ export function idempotencySuite(api: SuiteApi): void {
   const path = (): string => entryPath(fresh('once'), 'k');
 
   describe('idempotency', () => {
-    test('gives the first answer again, and changes nothing', async () => {
+    test('gives the first response again, and changes nothing', async () => {
       const there = path();
       const headers = { 'idempotency-key': fresh('once') };
       const first = await api.put(there, { value: 'one' }, { headers });

@@ -1,4 +1,6 @@
-/** Runs what a door can break of the API suite on a cluster of two processes, through the catch-all route of Next.js. */
+/**
+ * Runs the parts of the API suite that depend on the entry point, on a cluster of two processes, through the catch-all route of Next.js.
+ */
 import { afterAll, beforeAll } from 'vitest';
 import { RealCluster } from '../../../e2e/cluster/cluster.ts';
 import type { NodeProcess } from '../../../e2e/cluster/node-process.ts';

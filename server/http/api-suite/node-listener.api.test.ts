@@ -31,7 +31,7 @@ const target = {
 runApiSuite(target);
 generatedClientSuite(new SuiteApi(target), target);
 
-test('a page at the advertised address signs in through a proxy that asks by another name', async () => {
+test('a page at the advertised address signs in through a proxy that uses another host name', async () => {
   const signIn = async (origin: string): Promise<string | number> => {
     const headers = { host: 'confman_upstream', origin };
     const { status, code } = await rawRequest(`${leader.url}/api/v1/session`, { method: 'POST', headers, body: { key: cluster.adminKey } });

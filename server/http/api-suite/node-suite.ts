@@ -1,11 +1,11 @@
-/** What a node says of itself: probes, metrics, the state of the cluster, and the description of the API. */
+/** What a node reports about itself: probes, metrics, the state of the cluster, and the description of the API. */
 import { describe, expect, test } from 'vitest';
 import { routeTable } from '../../features/route-table.ts';
 import { type SuiteApi, expectProblem } from '../testing/suite-api.ts';
 
 export function nodeSuite(api: SuiteApi): void {
   describe('this node', () => {
-    test('says that it lives and is ready, to anybody', async () => {
+    test('reports liveness and readiness to anybody', async () => {
       expect((await api.get('/health', { key: null })).json).toMatchObject({ status: 'ok' });
       const ready = await api.get('/health/ready', { key: null });
       expect([ready.status, ready.json['status'], ready.json['failing']]).toEqual([200, 'ready', []]);
@@ -21,7 +21,7 @@ export function nodeSuite(api: SuiteApi): void {
       );
     });
 
-    test('says what the cluster is and who leads', async () => {
+    test('describes the cluster and names its leader', async () => {
       const status = await api.get('/api/v1/cluster');
       expect(status.status).toBe(200);
       const [group] = status.json['groups'] as readonly { readonly id: string; readonly leader: string }[];
@@ -31,7 +31,7 @@ export function nodeSuite(api: SuiteApi): void {
       expectProblem(await api.post('/api/v1/cluster/groups/No!/leader', { node: 'n1' }), 'invalid-name');
     });
 
-    test('tells what its replica went through, to those who may read', async () => {
+    test('lists the past events of its replica, to those who may read', async () => {
       const journal = await api.get('/api/v1/cluster/groups/default/journal?index=1');
       expect([journal.status, journal.json['group']]).toEqual([200, 'default']);
       expectProblem(await api.get('/api/v1/cluster/groups/nowhere/journal'), 'group-not-found');

@@ -18,7 +18,7 @@ function pathOf(route: AnyRoute): string {
 /** Routes that nobody may use without a key, whichever way leads to them. */
 export function openRoutesSuite(api: SuiteApi): void {
   describe('rights over all routes', () => {
-    test('open nothing that is not said to be open, whatever the method', async () => {
+    test('open nothing that is not declared open, whatever the method', async () => {
       expect(OPEN.toSorted()).toEqual([
         'checkInvitation',
         'finishSignIn',

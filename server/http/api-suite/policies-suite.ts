@@ -7,7 +7,7 @@ const LATEST = { headers: { 'x-confman-consistency': 'linearizable' } };
 
 export function policiesSuite(api: SuiteApi): void {
   describe('policies', () => {
-    test('hold for a path and all below it, and say where they come from', async () => {
+    test('apply to a path and all below it, and say where they come from', async () => {
       const path = fresh('shop');
       const put = await api.put(policyOf(path), { label: 'production', colour: 'red', own: ['db/url'], message: 'why' });
       expect([put.status, put.headers.get('etag'), put.json['revision']]).toEqual([200, '"1"', 1]);
@@ -59,7 +59,7 @@ export function policiesSuite(api: SuiteApi): void {
       expect((await api.put(policyOf(path), { colour: 'pink' })).status).toBe(400);
     });
 
-    test('protect a namespace from being deleted unseen, whoever deletes', async () => {
+    test('protect a namespace from being deleted without a confirmation, whoever deletes', async () => {
       const path = fresh('shop');
       const namespace = `${path}/eu`;
       const address = `/api/v1/namespaces/${encodeURIComponent(namespace)}`;
@@ -84,7 +84,7 @@ export function policiesSuite(api: SuiteApi): void {
       expect((await api.delete(`/api/v1/namespaces/${encodeURIComponent(`${path}/dev`)}`)).status).toBe(200);
     });
 
-    test('say before they are saved what they ask less for, and are audited by that', async () => {
+    test('report what they weaken before they are saved, and are audited accordingly', async () => {
       const path = fresh('shop');
       await api.put(policyOf(path), { protected: true });
       const dry = await api.put(`${policyOf(path)}?dryRun=true`, { protected: true, except: [`${path}/dev`] });

@@ -114,7 +114,7 @@ export function requestsSuite(api: SuiteApi, target: SuiteTarget): void {
   });
 
   describe('addresses', () => {
-    test('that are not there are 404 to callers and 401 to strangers', async () => {
+    test('that do not exist are 404 with a credential and 401 without', async () => {
       for (const unknown of [
         '/api/v1/nothing',
         '/api/v2/namespaces',
@@ -127,7 +127,7 @@ export function requestsSuite(api: SuiteApi, target: SuiteTarget): void {
       }
     });
 
-    test('take the methods that they take', async () => {
+    test('accept only their declared methods', async () => {
       const there = path();
       const patch = await api.send('PATCH', there, { body: {} });
       expectProblem(patch, 'method-not-allowed');

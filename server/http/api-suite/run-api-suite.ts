@@ -1,5 +1,5 @@
 /**
- * The conformance suite of the REST API. It knows only HTTP, so that it can judge every cluster and both ways into the API. Names are
+ * The conformance suite of the REST API. It knows only HTTP, so that it can test every cluster and both ways into the API. Names are
  * random, so that it can run on a cluster that others use.
  */
 import { describe } from 'vitest';
@@ -21,10 +21,10 @@ import { sessionsSuite } from './sessions-suite.ts';
 import { streamsSuite } from './streams-suite.ts';
 import { SuiteApi, type SuiteTarget } from '../testing/suite-api.ts';
 
-/** What can be another one on a cluster: the way to the routes, the log, or what serves the reads. */
+/** The parts that differ between clusters: the entry point to the routes, the log, or what serves the reads. */
 type Part = 'door' | 'log' | 'agent';
 
-/** Each suite, with the parts that can break what it expects. Whatever a route decides alone is judged on one cluster. */
+/** Each suite, with the parts that can break what it expects. Whatever a route decides alone is tested on one cluster. */
 const SUITES: readonly (readonly [suite: (api: SuiteApi, target: SuiteTarget) => void, ...brokenBy: readonly Part[]])[] = [
   [entriesSuite, 'door', 'log', 'agent'],
   [historySuite, 'log', 'agent'],
@@ -45,7 +45,7 @@ const SUITES: readonly (readonly [suite: (api: SuiteApi, target: SuiteTarget) =>
   [backupSuite, 'door', 'log'],
 ];
 
-/** Whether every cluster is judged by the whole suite. That repeats much, and is no part of `npm test`. */
+/** Whether every cluster runs the whole suite. That repeats much, and is no part of `npm test`. */
 const isWhole = process.env['CONFMAN_WHOLE_SUITE'] === '1';
 
 /**

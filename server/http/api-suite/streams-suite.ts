@@ -117,7 +117,7 @@ export function streamsSuite(api: SuiteApi, target: SuiteTarget): void {
       expect(await stream.next(isChange)).toBeNull();
     });
 
-    test('frees its place when the client leaves', async () => {
+    test('frees its slot when the client leaves', async () => {
       // Streams of earlier tests close a moment after their clients.
       await expect.poll(streams, { timeout: 30_000 }).toBe(streamsOfOthers);
       const stream = await watch('/api/v1/watch');
@@ -146,7 +146,7 @@ export function streamsSuite(api: SuiteApi, target: SuiteTarget): void {
       }
     });
 
-    test('keep to the topics that are asked for', async () => {
+    test('include only the requested topics', async () => {
       const stream = await watch('/api/v1/events?topics=changes');
       await stream.next(() => true);
       await api.put(entryPath(fresh('events'), 'k'), { value: 'v' });

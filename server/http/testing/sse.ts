@@ -28,7 +28,7 @@ export class EventReader {
     return new EventReader(response, reader, abort);
   }
 
-  /** The next event that fits; earlier ones are dropped. Null if the stream ends first. */
+  /** The next event that matches; earlier ones are dropped. Null if the stream ends first. */
   async next(fits: (event: Received) => boolean): Promise<Received | null> {
     for (;;) {
       for (let event = this.#received.shift(); event !== undefined; event = this.#received.shift()) {

@@ -1,4 +1,4 @@
-/** The client of the API suite. It uses plain `fetch`, and checks every JSON answer against the schema that its route declares. */
+/** The client of the API suite. It uses plain `fetch`, and checks every JSON response against the schema that its route declares. */
 import { randomBytes } from 'node:crypto';
 import { expect } from 'vitest';
 import type * as z from 'zod';
@@ -7,13 +7,13 @@ import type { AnyRoute } from '../route.ts';
 import { routeTable } from '../../features/route-table.ts';
 import { openapiViolations } from '../../features/api-reference/testing/openapi-violations.ts';
 
-/** A cluster that the suite judges. */
+/** A cluster that the suite tests. */
 export interface SuiteTarget {
   readonly name: string;
   /** Base URL of the node that gets the requests. */
   readonly baseUrl: () => string;
   readonly adminKey: () => string;
-  /** A follower with routes of the laboratory, so that the suite can hold its applying; undefined if there is none. */
+  /** A follower with routes of the laboratory, so that the suite can pause its applying; undefined if there is none. */
   readonly follower?: (() => { readonly node: string; readonly url: string }) | undefined;
   /** Returns the URL of an agent if one is to serve this read instead of the node. */
   readonly agentUrl?: ((path: string, headers: Readonly<Record<string, string>>) => Promise<string | null>) | undefined;
@@ -21,7 +21,7 @@ export interface SuiteTarget {
   readonly valueBytesMax?: number | undefined;
   /** Size of the largest batch that the log of the cluster takes, where that is less than 4 MiB. */
   readonly batchBytesMax?: number | undefined;
-  /** Whether requests pass through Next.js, which sends bodies chunked and answers some paths itself. */
+  /** Whether requests pass through Next.js, which sends bodies chunked and serves some paths itself. */
   readonly behindNext?: boolean | undefined;
 }
 
@@ -29,7 +29,7 @@ export interface SuiteAnswer {
   readonly status: number;
   readonly headers: Headers;
   readonly text: string;
-  /** Body of the answer as JSON; undefined if it is not JSON. */
+  /** Body of the response as JSON; undefined if it is not JSON. */
   readonly json: Record<string, unknown>;
   readonly version: string;
   readonly token: string;
@@ -57,7 +57,7 @@ function schemaOf(method: string, path: string, status: number): z.ZodType | nul
   return found?.route.answers[status]?.schema ?? null;
 }
 
-/** Expects that an answer has all declared fields with their types, and no others. */
+/** Expects that a response has all declared fields with their types, and no others. */
 function checkDeclared(method: string, path: string, status: number, json: unknown): void {
   expect(openapiViolations(method, path, status, json), `${method} ${path} ${status} in the OpenAPI document`).toEqual([]);
   const schema = schemaOf(method, path, status);

@@ -120,7 +120,7 @@ describe('secrets', () => {
   test('reads a secret from the file that a flag or a variable names, without its last line end', () => {
     const files = { '/run/s': `${secret}\n` };
     expect(load(['--cluster-secret-file', '/run/s'], {}, files).clusterSecret).toBe(secret);
-    // A mark of the encoding belongs to no secret but that of the cluster, which may have been formed with it.
+    // A byte order mark is stripped from every secret except the cluster secret: a cluster may have been formed with it.
     const marked = { '/run/s': `\ufeff${secret}\r\n`, '/run/k': '\ufeffconfman_0123456789abcdef\n' };
     const settings = load(['--cluster-secret-file', '/run/s', '--admin-key-file', '/run/k'], {}, marked);
     expect([settings.clusterSecret, settings.adminKey]).toEqual([`\ufeff${secret}`, 'confman_0123456789abcdef']);
@@ -134,7 +134,7 @@ describe('secrets', () => {
     );
   });
 
-  test('never repeats a secret in a complaint about it', () => {
+  test('never repeats a secret in an error message', () => {
     const [fault] = faults(['--admin-key', 'hunter2']);
     expect(fault).toContain('admin-key');
     expect(fault).not.toContain('hunter2');
@@ -144,7 +144,7 @@ describe('secrets', () => {
 });
 
 describe('the loopback rule', () => {
-  test('wants TLS or --insecure on ports that other machines can reach', () => {
+  test('requires TLS or --insecure on ports that other machines can reach', () => {
     const beyond = ['--listen', '10.0.0.5:6100', '--peer-listen', '10.0.0.5:6101'];
     expect(faults(beyond)).toHaveLength(2);
     expect(faults([...beyond, '--insecure'])).toEqual([]);
@@ -159,7 +159,7 @@ describe('the loopback rule', () => {
     expect(faults(['--listen', `${host}:6100`])).toEqual([]);
   });
 
-  test.each(['0.0.0.0', '[::]'])('wants an advertised address beside the wildcard %s', (host) => {
+  test.each(['0.0.0.0', '[::]'])('requires an advertised address beside the wildcard %s', (host) => {
     const argv = ['--insecure', '--listen', `${host}:6100`, '--peer-listen', `${host}:6101`];
     expect(faults(argv)).toHaveLength(2);
     expect(faults([...argv, '--advertise-url', 'http://c1:6100', '--advertise-peer', 'c1:6101'])).toEqual([]);
@@ -168,7 +168,7 @@ describe('the loopback rule', () => {
   });
 });
 
-describe('faults', () => {
+describe('validation errors', () => {
   test.each([
     [['--lisen', 'x'], 'unknown flag --lisen (did you mean --listen?)'],
     [['--listen'], '--listen needs a value'],
@@ -199,11 +199,11 @@ describe('faults', () => {
     expect(faults(argv).join('\n')).toContain(message);
   });
 
-  test('says all faults at once', () => {
+  test('reports all errors at once', () => {
     expect(faults(['--tick', '7', '--id', '-', '--log-level', 'loud'])).toHaveLength(3);
   });
 
-  test('refuses unknown, repeated and shapeless fields of a file', () => {
+  test('refuses unknown, repeated and malformed fields of a file', () => {
     const json = JSON.stringify({ lisen: 'x', 'log-level': 'info', logLevel: 'warn', data: null });
     const found = faults(['--config', 'f.json'], {}, { 'f.json': json }).join('\n');
     expect(found).toContain('there is no setting "lisen"');

@@ -32,7 +32,7 @@ export interface LoadedNodeSettings {
 /**
  * Loads the settings of a node from flags, variables and a file.
  *
- * @throws SettingsError with all faults
+ * @throws SettingsError with all validation errors
  */
 export function loadNodeSettings(sources: NodeSources): NodeSettings {
   return loadNodeSettingsWithOrigins(sources).settings;
@@ -41,7 +41,7 @@ export function loadNodeSettings(sources: NodeSources): NodeSettings {
 /**
  * Loads the settings of a node, with the origin of each value.
  *
- * @throws SettingsError with all faults
+ * @throws SettingsError with all validation errors
  */
 export function loadNodeSettingsWithOrigins(sources: NodeSources): LoadedNodeSettings {
   const flags = parseFlags(nodeTable, sources.argv);
@@ -85,7 +85,7 @@ function clusterFaults(values: NodeValues): readonly string[] {
   return [...faults, ...logFaults(values)];
 }
 
-/** Checks the settings of a log in a store. Such a cluster is neither formed nor joined: every node that uses the log belongs to it. */
+/** Checks the settings of an external log. Such a cluster is neither formed nor joined: every node that uses the log belongs to it. */
 function logFaults(values: NodeValues): readonly string[] {
   if (values.log.length === 0)
     return values['log-password'] === null ? [] : ['log-password is for the store: use --log to say where that is'];

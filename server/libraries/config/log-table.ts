@@ -1,4 +1,4 @@
-/** Settings for the place of a cluster's log. Nodes have them, and so do the commands that work on such a log. */
+/** Settings for the location of an external log. Nodes have them, and so do the commands that work on such a log. */
 import { nodeTable } from './node-table.ts';
 
 export const logTable = {

@@ -72,7 +72,7 @@ export interface NodeSettings {
   readonly staleMsMax: number;
   readonly diskReserveBytes: number;
   readonly stateBytesMax: number;
-  /** Time between two checkpoints, which make the state durable so that the log can be cut. */
+  /** Time between two checkpoints, which make the state durable so that the log can be compacted. */
   readonly checkpointIntervalMs: number;
   /** Number of log entries that are kept although the last checkpoint of the state includes them. */
   readonly logTailEntries: number;

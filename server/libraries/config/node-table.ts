@@ -105,7 +105,7 @@ export const clusterSecretSetting: Setting<string | null> = optional({
   placeholder: 'SECRET',
   parse: parseSecret,
   secret: true,
-  // Clusters have been formed with such files, and nodes with the same file have to go on understanding each other.
+  // Existing clusters were formed with secret files that begin with a byte order mark. Stripping it would change their secret.
   keepsMark: true,
   doc: 'Shared by all nodes of the cluster: authenticates them to each other and encrypts session cookies.',
 });

@@ -7,7 +7,7 @@ import { upTable } from './up-table.ts';
 
 export const allSettingNames: readonly string[] = [nodeTable, clientTable, upTable].flatMap(namesOf);
 
-/** Returns who has a setting, or null if there is none of this name. */
+/** Describes the nodes or commands that a setting belongs to; null if there is no such setting. */
 export function whoHas(name: string): string | null {
   if (namesOf(nodeTable).includes(name)) return 'nodes';
   if (namesOf(clientTable).includes(name)) return 'the commands that ask a cluster';

@@ -10,7 +10,7 @@ export type Origin =
   | { readonly kind: 'file'; readonly path: string; readonly field: string }
   | { readonly kind: 'default' };
 
-/** Some settings cannot be used. The message has one sentence for each fault, which names the setting and where it was set. */
+/** Some settings cannot be used. The message has one sentence for each error, which names the setting and where it was set. */
 export class SettingsError extends Error {
   override readonly name = 'SettingsError';
   readonly faults: readonly string[];
@@ -75,7 +75,7 @@ export function namesOf(table: SettingTable): readonly string[] {
 /**
  * Resolves all settings of a table.
  *
- * @throws SettingsError with all faults
+ * @throws SettingsError with all validation errors
  */
 export function resolveSettings<T extends SettingTable>(table: T, sources: Sources): Resolved<T> {
   const readText = sources.readText ?? readTextFile;

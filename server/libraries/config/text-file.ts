@@ -1,4 +1,3 @@
-/** Reads text files in the forms in which people save them. */
 import { readFileSync } from 'node:fs';
 import { decodeText } from '../../../lib/values/decode-text.ts';
 

@@ -37,7 +37,7 @@ describe('the clock file', () => {
     file.close();
   });
 
-  test.each([0, 1])('holds the number before when the write of slot %d is torn', (slot) => {
+  test.each([0, 1])('holds the previous number when the write of slot %d is torn', (slot) => {
     const file = ClockFile.open(join(dir, 'clock'));
     for (let n = 0; n <= slot; n += 1) file.save(1000 + n);
     file.save(5000 + slot);

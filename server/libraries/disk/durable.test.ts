@@ -40,7 +40,7 @@ describe('durable files', () => {
     expect(readFileSync(join(dir, 'x', 'y', 'b'), 'utf8')).toBe('1');
   });
 
-  test('have a file system with a countable rest', () => {
+  test('are on a file system that reports its free space', () => {
     expect(freeBytes(dir)).toBeGreaterThan(0);
     expect(Number.isSafeInteger(freeBytes(dir))).toBe(true);
   });
@@ -80,7 +80,7 @@ describe('an identity', () => {
     expect([...kinds].sort()).toEqual(['damaged', 'newer-format']);
   });
 
-  test('of a newer version is refused as such, and unfitting content as damage', () => {
+  test('of a newer version is refused as such, and unexpected content as damage', () => {
     writeFileSync(join(dir, 'identity.json'), '{"format":2,"other":true}');
     expect(() => readIdentity(dir, parse)).toThrow(expect.objectContaining({ kind: 'newer-format' }));
     writeCheckedJson(join(dir, 'x.json'), 7);

@@ -30,7 +30,7 @@ test('every text comes back unchanged, and never has the same envelope twice', (
   );
 });
 
-test('an envelope that is altered, cut or read under another name gives an error', () => {
+test('an envelope that is altered, truncated or read under another name gives an error', () => {
   for (const [at, byte] of ENVELOPE.entries()) {
     expect(() => keyring.decrypt(NAME, Buffer.from(ENVELOPE).fill(byte ^ 1, at, at + 1))).toThrow(EncryptionError);
     expect(() => keyring.decrypt(NAME, ENVELOPE.subarray(0, at))).toThrow(EncryptionError);

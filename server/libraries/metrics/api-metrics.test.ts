@@ -3,7 +3,7 @@ import { ApiMetrics } from './api-metrics.ts';
 
 const none = () => 0;
 
-test('the first answer has the delays of the event loop already, though nothing was measured before', async () => {
+test('the first scrape has the delays of the event loop already, though nothing was measured before', async () => {
   const text = await new ApiMetrics({
     rollouts: () => [],
     restarts: () => ({ holds: 0, counts: {} }),

@@ -5,7 +5,7 @@ import type { MetricSample } from '../../engine/types.ts';
 import { type MetricFamily, familiesOf, renderMetrics } from './families.ts';
 import { type Durations, RequestDurations } from './request-durations.ts';
 
-/** Interval at which the delays of the event loop are measured: that of the library unless told otherwise. */
+/** Interval at which the delays of the event loop are measured: the default of the library. */
 const LOOP_MS = 10;
 
 export type ReadCacheUsage = Readonly<Record<'hits' | 'misses' | 'items' | 'bytes' | 'bytesMax', number>>;
@@ -42,7 +42,7 @@ export class ApiMetrics {
   readonly #sources: MetricSources;
   readonly #streams: Gauge<'route'>;
   readonly #signIns: Counter<'result'>;
-  /** Beginning of the metrics of the process. They wake it a hundred times a second, so they begin with the first question. */
+  /** Resolves once process metrics are collected. They wake the process a hundred times a second, so they start with the first scrape. */
   #ofProcess: Promise<void> | null = null;
 
   constructor(sources: MetricSources) {
@@ -130,7 +130,7 @@ export class ApiMetrics {
 
   async #measureProcess(): Promise<void> {
     collectDefaultMetrics({ register: this.#registry, eventLoopMonitoringPrecision: LOOP_MS });
-    // A delay is the time between two looks at the event loop, however late they are.
+    // A delay is the time between two samples of the event loop, however late they are.
     for (let look = 0; look < 2; look += 1) await setTimeout(LOOP_MS + 1);
   }
 }

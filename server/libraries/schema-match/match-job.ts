@@ -60,7 +60,7 @@ function within<T>(ms: number, work: () => T): T | null {
 
 const INEXACT = 'has too many digits to be validated exactly: round the number, or store it as a string';
 
-/** A mismatch, with its place in the value if no path leads to it. */
+/** A mismatch, with its offset in the value if no path leads to it. */
 type Found = Mismatch & { readonly offset?: number };
 
 /** A number that a double cannot hold is accepted only if the doubles on both sides of it are. */

@@ -1,4 +1,4 @@
-/** Words the mismatches of an entry as the API reports them. */
+/** Formats the mismatches of an entry as the API reports them. */
 import type { EntryType } from '../../../lib/contract/model.ts';
 import type { InForce, SchemaRule } from '../../../lib/contract/policy.ts';
 import type { SchemaError } from '../../../lib/contract/schemas/policies.ts';

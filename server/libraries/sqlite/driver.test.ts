@@ -52,7 +52,7 @@ describe('a process', () => {
   });
 });
 
-test.runIf(process.platform === 'linux')('files are told apart that had the same path one after the other', () => {
+test.runIf(process.platform === 'linux')('distinguishes files that had the same path one after the other', () => {
   const line = (inode: number, rest: string) => `7f00-7f01 r-xp 00012000 fe:00 ${inode}    ${rest}\n`;
   const path = '/x/node_modules/better-sqlite3/build/Release/better_sqlite3.node';
   const maps = line(7, `${path} (deleted)`) + line(7, `${path} (deleted)`) + line(8, '/usr/lib/libc.so.6');

@@ -20,7 +20,7 @@ export const DRIVER = Number(process.versions['napi']) >= NODE_API_MIN ? 'better
 const PATH = 'confman:sqlite-driver';
 
 /**
- * Number of copies of SQLite that this process has loaded; 1 where the system does not tell.
+ * Number of copies of SQLite that this process has loaded; 1 where the system does not report it.
  *
  * @param maps the files in the memory of the process, as Linux lists them
  */
@@ -32,11 +32,11 @@ export function copiesOfSqlite(maps: () => string = () => readFileSync('/proc/se
 }
 
 /**
- * Loads the driver of the thread that has started this one, even if there is another one beside this module by now, because the checkout was
- * packed or built anew. Each of two copies of SQLite in one process takes the other's locks for its own. It resets a write-ahead log that the
- * other still writes, and acknowledged writes are lost.
+ * Loads the driver of the thread that has started this one, even if there is another one beside this module by now, because the checkout
+ * was packed or built anew. Each of two copies of SQLite in one process takes the other's locks for its own. It resets a write-ahead log
+ * that the other still writes, and acknowledged writes are lost.
  *
- * @throws Error if the driver is gone, or would be a second copy because its files were replaced
+ * @throws Error if the driver was deleted, or would be a second copy because its files were replaced
  */
 function loadDriver(): typeof Driver {
   const given = getEnvironmentData(PATH) as string | undefined;

@@ -206,7 +206,7 @@ function readingTests(withHarness: WithHarness): void {
       store.close();
     }));
 
-  test('reads what was released from the disk, and goes on behind it', () =>
+  test('reads released entries from the disk, and appends after them', () =>
     withHarness(async (harness) => {
       const store = harness.open(OPTIONS);
       const all = entries(1, 40, 1);
@@ -233,7 +233,7 @@ function readingTests(withHarness: WithHarness): void {
 }
 
 function spaceTests(withHarness: WithHarness): void {
-  test('gives segments back once nothing in them is needed', () =>
+  test('frees segments once nothing in them is needed', () =>
     withHarness(async (harness) => {
       const store = harness.open(OPTIONS);
       const sizes: number[] = [];
@@ -248,7 +248,7 @@ function spaceTests(withHarness: WithHarness): void {
       });
     }));
 
-  test('gives segments back whose entries were all replaced', () =>
+  test('frees segments whose entries were all replaced', () =>
     withHarness(async (harness) => {
       const store = harness.open(OPTIONS);
       let largest = 0;

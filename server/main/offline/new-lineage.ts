@@ -1,4 +1,4 @@
-/** Draws ids and terms for a cluster that continues from an old state. None of them has been used before. */
+/** Generates ids and terms for a cluster that continues from an old state. None of them has been used before. */
 import { randomBytes, randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { writeIdentity } from '../../libraries/disk/identity-file.ts';
@@ -20,7 +20,7 @@ export function raisedTerm(term: number): number {
   return term + TERM_RAISE + randomInt(TERM_CHANCE);
 }
 
-/** Draws an id of 8 lower-case hexadecimal digits that is not in `known`. */
+/** Returns a random id of 8 lower-case hexadecimal digits that is not in `known`. */
 export function drawLineage(known: readonly string[]): string {
   for (;;) {
     const id = randomBytes(4).toString('hex');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Recovery } from './recovery.ts';
 
-test('a directory of no member is refused, and nothing is created in it', () => {
+test('a directory that belongs to no member is refused, and nothing is created in it', () => {
   const place = mkdtempSync(join(tmpdir(), 'confman-recovery-'));
   try {
     mkdirSync(join(place, 'empty'));

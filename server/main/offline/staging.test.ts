@@ -104,7 +104,7 @@ describe.each([
   ['a directory that holds a node', 'old', 'kept'],
   ['an empty directory', null, null],
 ])('what was prepared beside %s', (_what, old, keepAs) => {
-  test('is in place as a whole, or can still be put there, or was never begun, wherever a crash falls', () => {
+  test('is fully installed, can still be installed, or was never begun, wherever a crash happens', () => {
     const before = PARTS.map(() => old ?? 'nothing');
     let crashes = 0;
     for (let steps = 0; ; steps += 1) {

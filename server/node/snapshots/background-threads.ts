@@ -4,19 +4,19 @@
  */
 import { Worker } from 'node:worker_threads';
 
-/** Data that a side thread is started with. */
+/** Data that a background thread is started with. */
 export interface BackgroundThreadData {
   readonly type: 'serve';
 }
 
-/** Orders to a side thread. Hashing takes two: one to open the state, one to begin. */
+/** Requests to a background thread. Hashing takes two: one to open the state, one to begin. */
 export type BackgroundJob =
   | { readonly type: 'open'; readonly path: string }
   | { readonly type: 'begin' }
   /** Copies the pages in a state's write-ahead log into its file. */
   | { readonly type: 'copy-ahead'; readonly path: string };
 
-/** The part of `Worker` that side threads need. */
+/** The part of `Worker` that background threads need. */
 export type BackgroundThread = Pick<Worker, 'postMessage' | 'on' | 'removeAllListeners' | 'terminate' | 'ref' | 'unref'>;
 
 /** @param script the built `copy-thread` entry */

@@ -54,10 +54,10 @@ function backups(options: Partial<BackupsOptions> = {}): { readonly made: Backup
   return { made, damaged };
 }
 
-describe('what a backup of several groups means together', () => {
+describe('the consistency of a backup of several groups', () => {
   const quiet: BackupConsistency = { epoch: 3, missing: [], moving: false, purges: '' };
 
-  test('is not made while namespaces are on their way, nor without a group', async () => {
+  test('is not made while namespaces are moving, nor without a group', async () => {
     expect(await backups({ moment: () => ({ ...quiet, moving: true }) }).made.begin('a')).toEqual({ kind: 'moving' });
     const incomplete = backups({ moment: () => ({ ...quiet, missing: ['orders'] }) });
     expect(await incomplete.made.begin('a')).toEqual({ kind: 'incomplete', missing: ['orders'] });
@@ -69,7 +69,7 @@ describe('what a backup of several groups means together', () => {
     expect(await made.begin('a')).toMatchObject({ header: { createdAt: '1970-01-01T00:00:00.000Z' } });
   });
 
-  test('is given up when something has changed hands between its copies, and leaves nothing', async () => {
+  test('is abandoned when the registry changes between its copies, and leaves nothing', async () => {
     let epoch = 3;
     const { made } = backups({
       moment: () => ({ ...quiet, epoch }),
@@ -134,7 +134,7 @@ describe('what a backup of several groups means together', () => {
     expect(copies).toBe(expected);
   });
 
-  test('is judged by the registry that this node has applied', () => {
+  test('is evaluated with the registry that this node has applied', () => {
     const group = { members: null, createdEpoch: 1, createdIndex: 5, first: [], level: 2 } as const;
     const range = [{ prefix: 'a', except: [], partitions: null }];
     const registry: Registry = {
@@ -156,7 +156,7 @@ describe('what a backup of several groups means together', () => {
 });
 
 describe('backups', () => {
-  test('hold every group as it was copied, one backup at a time until it is let go of', async () => {
+  test('contain every group as it was copied, one backup at a time until it is released', async () => {
     const { made } = backups();
     const begun = await made.begin('a');
     expect(begun).toMatchObject({ kind: 'ready', paths: [join(dir, 'default'), join(dir, 'payments')] });
@@ -171,7 +171,7 @@ describe('backups', () => {
     expect((await made.begin('b')).kind).toBe('ready');
   });
 
-  test('that nobody wants any more leave no file and no place taken', async () => {
+  test('that are aborted leave no file, and do not block the next one', async () => {
     let copied = (): void => undefined;
     const signals: AbortSignal[] = [];
     const { made } = backups({

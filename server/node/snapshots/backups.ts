@@ -140,7 +140,7 @@ export class Backups {
     return { kind: 'ready', header, paths: copies.map(({ path }) => path) };
   }
 
-  /** Ends the backup, because the client has received it or is gone. */
+  /** Ends the backup, because the client has received it or has disconnected. */
   end(ticket: string, complete = false): void {
     if (this.#current?.ticket !== ticket) return;
     if (complete) this.#lastSuccessMs = this.#options.wallMs();

@@ -1,12 +1,12 @@
 /**
- * Decides when a state database gets a checkpoint. That makes it durable, so that the log before it can be cut.
+ * Decides when a state database gets a checkpoint. That makes it durable, so that the log before it can be compacted.
  *
  * A checkpoint of many pages would stop the loop of every member at about the same time. Another thread therefore copies the pages first
- * (docs/internals/adr/0027): most of them while the state goes on changing, then the rest while committed entries wait, if it is much. Only the
- * writer's own checkpoint says what is durable; it has little or nothing left to copy.
+ * (docs/internals/adr/0027): most of them while the state goes on changing, then the rest while committed entries wait, if it is much. Only
+ * the writer's own checkpoint says what is durable; it has little or nothing left to copy.
  *
- * Before it copies anything, a checkpoint syncs the write-ahead log. Until that is done, a sync of the node's own log takes as long, and all
- * writes wait for it. So the write-ahead log is synced in small pieces while it grows.
+ * Before it copies anything, a checkpoint syncs the write-ahead log. Until that is done, a sync of the node's own log takes as long, and
+ * all writes wait for it. So the write-ahead log is synced in small pieces while it grows.
  */
 import type { MonotonicMs } from '../../clock/clock.ts';
 import { StateWriteError } from '../../state/errors.ts';
@@ -60,10 +60,13 @@ const PUT_OFF_MAX = 20;
 /** Number of bytes by which the write-ahead log grows between two syncs. Syncing them takes a millisecond or two. */
 const SYNC_BYTES = 512 * 1024;
 
-/** Pause before the next attempt at a checkpoint that a long reader has kept from completing. */
+/** Pause before the next attempt at a checkpoint that a long read has kept from completing. */
 const RETRY_MS = 1000;
 
-/** Interval between two checkpoints while the disk is short. An idle state gets them too: a reader or follower may have held its logs. */
+/**
+ * Interval between two checkpoints while the disk is short. An idle state gets them too: a long read or a follower may have kept its logs
+ * from shrinking.
+ */
 const SHORT_INTERVAL_MS = 1000;
 
 /** Multiple of `walBytes` at which a write-ahead log stops growing while the disk is short. */
@@ -96,7 +99,7 @@ interface Last {
   readonly index: number;
   /** Applied index at which the write-ahead log was last found to be small. It only grows when entries are applied. */
   seen: number;
-  /** Time at which a long reader last kept a checkpoint from completing; null if no checkpoint is outstanding. */
+  /** Time at which a long read last kept a checkpoint from completing; null if no checkpoint is outstanding. */
   owedSinceMs: number | null;
   /** Number of times in a row that the checkpoint was put off. */
   putOff: number;
@@ -173,7 +176,7 @@ export class Checkpointer {
     try {
       await (this.#options.syncWal ?? syncWal)(path);
     } catch (error) {
-      // The disk tells of a failed write only once, so a checkpoint might not hear of it.
+      // The disk reports a failed write only once, so a checkpoint might miss it.
       this.#options.resume(group, () => {
         throw new StateWriteError('the write-ahead log of the state could not be synced', { cause: error });
       });

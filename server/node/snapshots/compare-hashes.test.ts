@@ -5,7 +5,7 @@ const report = (node: string, hash: string, index = 7, scheme = '1'): HashReport
 const VOTERS = ['n1', 'n2', 'n3'];
 
 describe('hashes at one index', () => {
-  test('that are equal say so, of whoever has reported', () => {
+  test('that are equal give that verdict for the nodes that have reported', () => {
     expect(compareHashes([report('n2', 'a'), report('n1', 'a')], 7, VOTERS)).toEqual({ kind: 'equal', index: 7, nodes: ['n1', 'n2'] });
   });
 

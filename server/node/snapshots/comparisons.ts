@@ -1,7 +1,7 @@
 /**
  * Compares the states of replicas (rule D17). The leader asks every replica to open its state on another thread, and then proposes an empty
  * entry. Each replica stops applying right after that entry, until its thread has begun a read transaction. All of them thus hash the state
- * at one applied index, while consensus goes on. `compareHashes` compares the hashes. Every member is told the verdict, so that the alarm
+ * at one applied index, while consensus goes on. `compareHashes` compares the hashes. Every member is sent the verdict, so that the alarm
  * outlives the leader.
  */
 import type { Reason } from '../../../lib/contract/cluster.ts';
@@ -53,7 +53,7 @@ const ASK_MS = 10_000;
 /** Longest time that a prepared thread waits for the empty entry. */
 const ARM_MS_MAX = 30_000;
 /**
- * Longest time that applying is held back until the thread has begun its transaction. After that, this replica takes no part in the
+ * Longest time that applying is paused until the thread has begun its transaction. After that, this replica takes no part in the
  * comparison.
  */
 const HOLD_MS_MAX = 500;
@@ -168,7 +168,7 @@ export class Comparisons {
       return tookMs;
     }
     this.#completed += 1;
-    // This node is told last, because it stops leading if its own state is wrong.
+    // This node gets the verdict last, because it stops leading if its own state is wrong.
     const others = members.filter((name) => name !== this.#options.self);
     await Promise.all(others.map(async (name) => this.#ask(name, { phase: 'verdict', group, verdict })));
     this.#take(group, verdict);
@@ -204,7 +204,7 @@ export class Comparisons {
 
   // ------------------------------------------------------------------------------------------------------- every member
 
-  /** Answers a question of the leader. */
+  /** Handles a request from a member, which may be this node. */
   async answer(question: Question): Promise<Answer> {
     const { group, phase } = question;
     switch (phase) {

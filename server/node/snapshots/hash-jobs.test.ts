@@ -76,7 +76,7 @@ const COUNTING = `
     parentPort.postMessage({ type: 'hashed', hash: String((count += 1)), scheme: 's' });
   });`;
 
-test('a real thread answers again after it has rested', async () => {
+test('a real thread responds again after it was idle', async () => {
   const workers: Worker[] = [];
   const threads = new BackgroundThreads(() => {
     const worker = new Worker(COUNTING, { eval: true });
@@ -104,7 +104,7 @@ test('a thread that was given up, or has ended, is not used again; one that coul
   expect(threads).toHaveLength(3);
 });
 
-test('a node that stops ends those at work, and those that rest', async () => {
+test('a node that stops ends both busy and idle threads', async () => {
   const { threads, hashes, pool } = world();
   const [a] = [await hashes.prepare('a'), await hashes.prepare('b')];
   await hashOf(a);

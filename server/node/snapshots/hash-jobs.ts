@@ -28,7 +28,7 @@ export interface StateHashes {
   markDiverged(group: string, reason: string): void;
 }
 
-/** Hashes states on the shared side threads. */
+/** Hashes states on the shared background threads. */
 export class HashThreads {
   readonly #threads: BackgroundThreads;
 

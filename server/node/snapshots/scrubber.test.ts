@@ -123,7 +123,7 @@ test('a purge during the copy gets a scrub of its own', async () => {
   expect([(await node.round()).scrub, node.has('secret-2')]).toEqual(['done', false]);
 });
 
-test('a scrub says what it waits for, and resumes', async () => {
+test('a scrub reports what it waits for, and resumes', async () => {
   const { world, round, machine, dir, has } = purgedNode();
   const [hash, files] = [machine.hash(), readdirSync(dir)];
   world.freeBytes = 2 ** 20;

@@ -21,7 +21,7 @@ export interface BackupSnapshotFacts extends SnapshotFacts {
   readonly epochs: KnownEpochs;
 }
 
-/** Order for a copy thread. */
+/** Job for a snapshot thread. */
 export type SnapshotJob =
   | { readonly type: 'copy'; readonly from: string; readonly to: string }
   | { readonly type: 'backup'; readonly from: string; readonly to: string }

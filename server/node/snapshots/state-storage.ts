@@ -77,7 +77,7 @@ export interface StateStorage {
   /**
    * Puts a staged copy in force, atomically and durably, in place of `old`, which is closed.
    *
-   * @param switched tells other threads of the new state. It is called before the old file is removed, which they may be about to open
+   * @param switched notifies other threads of the new state. It is called before the old file is removed, which they may be about to open
    */
   install(group: string, staged: StagedState, old: OpenedState, switched?: (state: OpenedState) => void): OpenedState;
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { startBackup } from './backup-stream.ts';
 
-test('gives its place free before the last bytes leave', async () => {
+test('allows the next backup before the last bytes are sent', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'confman-backup-'));
   try {
     const path = join(dir, 'copy');

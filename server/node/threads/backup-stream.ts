@@ -66,7 +66,7 @@ async function openBackup(
       yield head;
       for (const file of files) yield* chunksOf(file);
       isComplete = true;
-      // The place for a backup is free before the last bytes are sent, so that the client can ask for another one at once.
+      // The backup is released before the last bytes are sent, so that the client can request another one at once.
       await close();
       yield encodeTail(head);
     } finally {

@@ -12,7 +12,7 @@ const OPENED: GroupOpened = { group: 'default', slot: 0, path: null, generation:
 let channel: MessageChannel;
 afterEach(() => channel.port1.close());
 
-test('a new state that is in the shared status before its path has arrived is none to read yet', async () => {
+test('a new state that is in the shared status before its path has arrived is not readable yet', async () => {
   const sharedStatus = new SharedStatus();
   channel = new MessageChannel();
   const client = new EngineClient({

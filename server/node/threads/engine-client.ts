@@ -127,7 +127,8 @@ export class EngineClient implements Engine {
     try {
       answer = (await this.#relayHandler?.(request)) ?? null;
     } catch {
-      // The handler answers its own errors. If it throws, that is a bug there, and the asking node is told that no answer came.
+      // The handler turns its own errors into responses. If it throws, that is a bug there, and the requesting node learns that there is no
+      // response.
     }
     this.#out.send({ type: 'relay-answer', id, answer });
   }
@@ -199,7 +200,7 @@ export class EngineClient implements Engine {
     return open === undefined ? 1 : Math.max(1, this.#sharedStatus.level(open.opened.slot));
   }
 
-  // ------------------------------------------------------------------------------------------------------- writes and questions
+  // ------------------------------------------------------------------------------------------------------- writes and requests
 
   async propose(group: string, command: ProposedCommand, options: ProposeOptions): Promise<ProposeOutcome> {
     const { actor, requestId, idempotency, epoch, body } = command;
@@ -338,7 +339,7 @@ export class EngineClient implements Engine {
     }
   }
 
-  /** Reports damage that a reader has found. The whole replica then leaves service. */
+  /** Reports damage that a read has found. The whole replica then leaves service. */
   #damaged(group: string, error: unknown): unknown {
     if (!(error instanceof StateCorruptionError)) return error;
     this.#out.send({ type: 'damage', group, detail: error.message });
@@ -357,7 +358,7 @@ export class EngineClient implements Engine {
   }
 }
 
-/** Extra time for the consensus thread beyond the caller's deadline, because its answer says more than a timeout here. */
+/** Extra time for the consensus thread beyond the caller's deadline, because its response says more than a timeout here. */
 const GRACE_MS = 250;
 
 /** Ends the wait for the consensus thread at the caller's deadline, or when the caller gives up. */

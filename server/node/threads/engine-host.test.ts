@@ -19,7 +19,7 @@ function host(): EngineHost {
   } as unknown as EngineHostOptions);
 }
 
-test('tells whoever asked a thread that has ended at once, asks another thread from then on, and gives its place away', async () => {
+test('fails requests to an exited thread at once, uses another thread from then on, and reuses its slot', async () => {
   const engines = host();
   const [main, web] = [new MessageChannel(), new MessageChannel()];
   const asked: string[] = [];
@@ -30,7 +30,7 @@ test('tells whoever asked a thread that has ended at once, asks another thread f
     expect(engines.connect(port1).client).toBe(name === 'main' ? 0 : 1);
     port2.postMessage([{ type: 'serve-relays' }]);
   }
-  // Until the thread serves relays, a relayed request is refused at once. Such answers are skipped.
+  // Until the thread serves relays, a relayed request is refused at once. Such responses are skipped.
   let waiting: Promise<unknown> = Promise.resolve(null);
   await vi.waitFor(async () => {
     const relay = relayTo(

@@ -40,7 +40,7 @@ const RELAY_MS_MAX = 60_000;
 export class EngineHost {
   readonly #options: EngineHostOptions;
   readonly #sharedStatus = new SharedStatus();
-  /** Clients by their place in the shared status; null if the thread has ended and its place is free. */
+  /** Clients by their index in the shared status; null if the thread has exited and its index is free. */
   readonly #clients: (Client | null)[] = [];
   readonly #slots = new Map<string, number>();
   readonly #opened = new Map<string, GroupOpened>();
@@ -84,7 +84,7 @@ export class EngineHost {
     return { nodeId, client: index, sharedStatus: this.#sharedStatus.buffer, hasOneGroup, lab, staleAfterMs, waitersMax };
   }
 
-  /** Forgets a thread that has ended. Requests that wait for its answers end at once. */
+  /** Forgets a thread that has ended. Requests that wait for its responses end at once. */
   #disconnected(index: number, client: Client): void {
     if (this.#clients[index] !== client) return;
     this.#clients[index] = null;
@@ -158,7 +158,7 @@ export class EngineHost {
     // A client whose index was applied already finds that out when it looks at the shared status again.
     if (this.#sharedStatus.write(slot, row))
       for (const client of this.#sharedStatus.takeWakes(slot)) this.#clients[client]?.out.send({ type: 'wake', slot });
-    // The turn ends here, so answers and wake-ups are sent without waiting for the event loop.
+    // The turn ends here, so responses and wake-ups are sent without waiting for the event loop.
     for (const one of this.#clients) one?.out.flush();
   }
 
@@ -167,7 +167,7 @@ export class EngineHost {
     return this.#sharedStatus.awaited(this.#slot(group));
   }
 
-  // ------------------------------------------------------------------------------------------------------- questions
+  // ------------------------------------------------------------------------------------------------------- requests
 
   #receive(client: Client, message: ClientMessage): void {
     switch (message.type) {

@@ -28,7 +28,7 @@ function groups() {
   return { sharedStatus, open, apply };
 }
 
-test('a listener that comes before its group hears what is applied there later', () => {
+test('a listener that is added before its group is notified of what is applied there later', () => {
   const { open, apply } = groups();
   const heard = vi.fn<(index: number) => void>();
   const end = open.onApplied('default', heard);

@@ -21,7 +21,7 @@ export interface OpenGroup {
 
 export interface OpenGroupsOptions {
   readonly sharedStatus: SharedStatus;
-  /** Place of this thread in the shared status. */
+  /** Index of this thread in the shared status. */
   readonly client: number;
   readonly waitersMax: number;
   readonly openReader: (path: string) => StateReader;
@@ -52,7 +52,7 @@ export class OpenGroups {
     return this.#waiting;
   }
 
-  // ------------------------------------------------------------------------------------------------------- coming and going
+  // ------------------------------------------------------------------------------------------------------- opening and closing
 
   /**
    * Adds a group, or replaces its state.
@@ -167,7 +167,7 @@ export class OpenGroups {
   }
 
   /**
-   * Tells the shared status the smallest index that this thread waits for. Then it checks once more what is applied, because an index
+   * Records in the shared status the smallest index that this thread waits for. Then it checks once more what is applied, because an index
    * that was applied in between wakes nobody.
    *
    * @param missed index that a request would have needed that does not wait

@@ -67,7 +67,7 @@ describe('messages over a port', () => {
     expect(posts).toEqual([['a', 'b'], ['c']]);
   });
 
-  it('leave at once if they are the first of a turn, where that is wanted and posts have held one each', async () => {
+  it('leave at once if they are the first of a turn, where that is enabled and posts have held one each', async () => {
     const { out, posts } = batch(true);
     out.send('a');
     expect(posts).toEqual([['a']]);

@@ -17,8 +17,8 @@ export class PortBatch<T> {
   #isFirstGone = false;
 
   /**
-   * @param firstAtOnce whether the first message of a turn is posted at once where posts have held one each. Nobody else waits then, and its
-   * sender gets the answer sooner.
+   * @param firstAtOnce whether the first message of a turn is posted at once where posts have held one each. Nobody else waits then, and
+   * its sender gets the response sooner.
    */
   constructor(port: Pick<MessagePort, 'postMessage'>, firstAtOnce = false) {
     this.#port = port;

@@ -1,6 +1,6 @@
 /**
- * Messages between the consensus thread and the engine clients of other threads: plain data over a MessagePort, many in one post. Numbers
- * match answers with their questions. Each client keeps its own deadlines, and drops answers that come too late.
+ * Messages between the consensus thread and the engine clients of other threads: plain data over a MessagePort, many in one post. Ids match
+ * responses with their requests. Each client keeps its own deadlines, and drops responses that come too late.
  */
 import type { ClockValue } from '../../clock/hlc.ts';
 import type {
@@ -21,7 +21,7 @@ import type { StateIdentity } from '../../state/types.ts';
 import type { BackupBegun } from '../snapshots/backups.ts';
 import type { ChangeAuthor } from '../node-services.ts';
 
-/** Questions and answers by operation. */
+/** Request and response types by operation. */
 export interface Operations {
   propose: {
     readonly q: {
@@ -62,7 +62,7 @@ export type ClientMessage =
   | { readonly type: 'serve-relays' }
   | { readonly type: 'relay-answer'; readonly id: number; readonly answer: RelayAnswer | null }
   | { readonly type: 'backup-ended'; readonly ticket: string; readonly complete: boolean }
-  /** Reports damage that a reader has found. */
+  /** Reports damage that a read has found. */
   | { readonly type: 'damage'; readonly group: string; readonly detail: string };
 
 /** The readable state of a group. `path` is null if there is nothing to read. */
@@ -87,7 +87,7 @@ export type HostMessage =
   | { readonly type: 'answer'; readonly id: number; readonly value: Operations[Operation]['a'] | null; readonly error: string | null }
   | { readonly type: 'wake'; readonly slot: number }
   | { readonly type: 'opened'; readonly opened: GroupOpened }
-  /** Tells that a group was removed from this node. */
+  /** Reports that a group was removed from this node. */
   | { readonly type: 'closed'; readonly group: string }
   /** Known nodes. A position in this list never changes its name, so the shared status can refer to it. */
   | { readonly type: 'nodes'; readonly nodes: readonly NodePlace[] }

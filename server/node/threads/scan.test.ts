@@ -4,7 +4,7 @@ import { GROUPS_MAX } from '../../shards/changes.ts';
 import type { StateReader } from '../../state/types.ts';
 import { ScanClient, ScanServer } from './scan.ts';
 
-test('a search over all groups opens each state once, however often it is asked', async () => {
+test('a search over all groups opens each state once, however often it runs', async () => {
   const opened: string[] = [];
   const closed: string[] = [];
   const server = new ScanServer((path) => {

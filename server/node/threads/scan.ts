@@ -20,12 +20,12 @@ interface ScanReply {
   readonly error: { readonly kind: 'corruption' | 'other' | EncryptionError['code']; readonly message: string } | null;
 }
 
-/** Most unfinished questions of one thread. More are refused at once. */
+/** Most unfinished requests of one thread. More are refused at once. */
 const SCANS_MAX = 256;
 
 export class ScanClient {
   readonly #port: MessagePort;
-  /** Port for questions. Questions about all groups share one post. */
+  /** Port for requests. Those for all groups share one post. */
   readonly #out: PortBatch<ScanQuestion>;
   readonly #asked = new Map<number, { resolve(answer: never): void; reject(error: Error): void }>();
   #nextId = 1;
@@ -80,15 +80,12 @@ const BUSY_CHANGES_PER_SECOND = 500;
 const INDEX_BUSY_PAUSE_MS = 500;
 
 /**
- * Most connections that the reader thread keeps: one for each group, because a search asks all of them. The least recently used one is
+ * Most connections that the reader thread keeps: one for each group, because a search queries all of them. The least recently used one is
  * closed first.
  */
 const READERS_MAX = GROUPS_MAX;
 
-/**
- * Answers questions on the reader thread. It keeps connections to the state files that are asked about, one to the newest generation of
- * each.
- */
+/** Serves requests on the reader thread. It keeps connections to the state files that are queried, one to the newest generation of each. */
 export class ScanServer {
   readonly #openReader: (path: string) => StateReader;
   readonly #exists: (path: string) => boolean;
@@ -109,7 +106,7 @@ export class ScanServer {
     this.#openReader = openReader;
   }
 
-  /** Continues the indexes in short portions, so that no question has to wait for long. */
+  /** Continues the indexes in short portions, so that no request has to wait for long. */
   #advance(): void {
     this.#advancing = null;
     const startedMs = performance.now();
@@ -142,7 +139,7 @@ export class ScanServer {
       let sinceMs = performance.now();
       for (const question of questions) {
         answers.push(this.#answer(question));
-        // Answers that are ready at once share a post. None waits for a long search after it.
+        // Responses that are ready at once share a post. None waits for a long search after it.
         if (performance.now() - sinceMs < TOGETHER_MS) continue;
         port.postMessage(answers);
         answers = [];

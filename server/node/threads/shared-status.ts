@@ -148,7 +148,7 @@ export class SharedStatus {
     return false;
   }
 
-  /** Threads whose wanted index is applied. Each is returned once. To be called by the consensus thread after `write`. */
+  /** Threads whose awaited index is applied. Each is returned once. To be called by the consensus thread after `write`. */
   takeWakes(slot: number): readonly number[] {
     const applied = Atomics.load(this.#longs, slot * LONGS + LONG.applied);
     const wakes: number[] = [];

@@ -5,7 +5,7 @@ import { Cluster, text } from './cluster.ts';
 import { Invariants } from './invariants.ts';
 import type { TestNode } from './node.ts';
 
-/** One event. `a` and `b` choose its place among those that are possible. */
+/** One event. `a` and `b` choose its target among those that are possible. */
 export interface Step {
   readonly kind: StepKind;
   readonly a: number;

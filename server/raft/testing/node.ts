@@ -11,7 +11,7 @@ export interface Applied {
 
 /**
  * The shell of a test node. It fulfils the duties of a caller (`README.md`) step by step, and only when it is told to. A test can therefore
- * crash the node or hold its disk at any point.
+ * crash the node or pause its disk at any point.
  */
 export class TestNode {
   readonly id: PeerId;
@@ -20,7 +20,7 @@ export class TestNode {
   #raw: RawNode;
   /** Results of `ready()` that the disk has not finished. One without `mustSync` may be lost. */
   #writes: Ready[] = [];
-  /** Committed entries that were returned while applying was held. */
+  /** Committed entries that were returned while applying was paused. */
   #unapplied: Entry[] = [];
   #state: AppliedState;
   applyHeld = false;

@@ -6,7 +6,7 @@ import { Cluster, type TestSettings, text } from './cluster.ts';
 import { describeConf, describeEntry, describeMessage, describeProgress, describeReady } from './describe.ts';
 import type { TestNode } from './node.ts';
 
-/** A part of a transcript: comments, commands, and the recorded answers of the cluster. */
+/** A part of a transcript: comments, commands, and the recorded output of the cluster. */
 export interface Block {
   readonly comments: readonly string[];
   readonly commands: readonly string[];
@@ -15,9 +15,7 @@ export interface Block {
 
 const separator = '----';
 
-/**
- * Parses a transcript: blocks of commands, a line of dashes, answers and an empty line. Lines with `#` before the commands are comments.
- */
+/** Parses a transcript: blocks of commands, a line of dashes, output and an empty line. Lines with `#` before the commands are comments. */
 export function parseTranscript(source: string): readonly Block[] {
   const blocks: Block[] = [];
   for (const paragraph of source.split(/\n{2,}/)) {
@@ -45,7 +43,7 @@ export class TranscriptRunner {
   #cluster = new Cluster({ conf: confOf([]) });
   #lines: string[] = [];
 
-  /** Runs commands, and returns all answers of the cluster. */
+  /** Runs commands, and returns all output of the cluster. */
   run(commands: readonly string[]): readonly string[] {
     this.#lines = [];
     for (const command of commands) this.#runOne(command);
@@ -153,7 +151,7 @@ function pick(context: Context): (message: Message) => boolean {
     (settings.get('type') ?? message.type) === message.type;
 }
 
-/** Adds lines with the state of one node to the answers. */
+/** Adds lines with the state of one node to the output. */
 function sayStatus(context: Context): void {
   const status = context.node().raw.status();
   const leader = status.leader ?? 'unknown';

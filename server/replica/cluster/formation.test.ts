@@ -3,7 +3,7 @@ import type { Hello, PeerRefusal, PeerTransport } from '../../peers/types.ts';
 import { empty } from '../testing/one-node.ts';
 import { Formation } from './formation.ts';
 
-/** What forming comes to on an empty disk when a node of a formed cluster refuses the handshake. */
+/** Outcome of formation on an empty disk when a node of a formed cluster refuses the handshake. */
 async function refusedWith(reason: PeerRefusal): Promise<unknown> {
   const hello: Partial<Hello> = { name: 'n2', formed: true, clusterId: 'c2' };
   const transport: Partial<PeerTransport> = {

@@ -1,7 +1,7 @@
 /**
  * Joins a formed cluster, on the joining node.
  *
- * 1. The node draws a claim and makes it durable before it sends anything. The claim identifies this disk.
+ * 1. The node generates a random claim and makes it durable before it sends anything. The claim identifies this disk.
  * 2. It finds the peer ports and asks to join. The handshakes there prove the cluster secret in both directions.
  * 3. The leader accepts a node that an administrator has added under this name and address, and records the claim in the log. The first
  *    disk that joins becomes the member, and no other disk ever can. The answer contains cluster, lineage and incarnation.
@@ -60,7 +60,7 @@ const ASK_MS = 6000;
 /** Rounds without success after which the addresses of peers are looked up again. */
 const LOOK_UP_ROUNDS = 10;
 
-/** The claim of this disk. It is drawn once and kept. */
+/** The claim of this disk. It is generated once and stored. */
 export function claimOf(store: IdentityStore, drawId: () => string): string {
   const identity = store.load();
   if (identity.claim !== undefined) return identity.claim;

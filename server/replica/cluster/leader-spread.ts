@@ -94,7 +94,7 @@ export class LeaderSpread {
   /** Makes the next transfer to a node that can lead. A full one would hand the group back, and a stalled one would stop its writes. */
   async #transfer(view: LeadersView): Promise<void> {
     const { host, status, logger } = this.#options;
-    // Asking takes a round trip, so fitness is that of the moment of the decision.
+    // Collecting the status takes a round trip, so eligibility is recorded first, at the moment of the decision.
     const fit = new Set(
       view.movable.flatMap((group) => view.nodes.filter((node) => view.fit(group, node)).map((node) => `${group} ${node}`)),
     );

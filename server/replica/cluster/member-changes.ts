@@ -18,7 +18,7 @@ import type { ReplicaHost } from '../loop/host.ts';
 import { type MembershipPlan, type MembershipView, planAdd, planPromotion, planRemove, planRole } from './membership-plan.ts';
 import type { Logger, Runtime } from '../../node/runtime.ts';
 
-/** A `MemberChange` with further values, which were drawn or looked up by the node that got the request. */
+/** A `MemberChange` with further values, which were generated or looked up by the node that got the request. */
 export type GroupChange =
   | { readonly type: 'add'; readonly member: MemberInfo; readonly replaces: string | null }
   | Exclude<MemberChange, { readonly type: 'add' }>;
@@ -95,7 +95,7 @@ export class MemberChanges {
     }
   }
 
-  /** Records in the log that an awaited member has come, with the claim of its disk. */
+  /** Records in the log that an awaited member has joined, with the claim of its disk. */
   async claimed(group: string, member: MemberInfo, deadlineMs: number): Promise<GroupChangeOutcome> {
     const plan = (view: MembershipView): MembershipPlan => {
       const now = view.members.find(({ id }) => id === member.id);

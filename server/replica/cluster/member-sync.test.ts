@@ -34,7 +34,7 @@ describe('what a group has to do to have the members of the main group', () => {
   });
 });
 
-test('a change that breaks under its leader is told, and tried again', async () => {
+test('a change that throws at the leader is logged and retried', async () => {
   const confState = { voters: [n1.id], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
   const replica = (members: readonly MemberInfo[]): unknown => ({
     serving: true,

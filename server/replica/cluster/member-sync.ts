@@ -95,7 +95,7 @@ export class MemberSync {
       const { kind } = await changes.change(group, change, null, runtime.monotonicMs() + CHANGE_MS);
       logger(kind === 'done' ? 'info' : 'warn', 'members-followed', { group, change: what, outcome: kind });
     } catch (error) {
-      // The group's own turn reports its failures. The difference is looked at again later.
+      // The group's own turn reports its failures. The difference is checked again later.
       logger('warn', 'members-followed', { group, change: what, outcome: String(error) });
     } finally {
       this.#busy = false;

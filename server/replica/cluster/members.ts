@@ -155,7 +155,7 @@ export class Members {
     }
   }
 
-  /** Makes a change that another node has passed on. */
+  /** Makes a change that another node has forwarded. */
   async handedOn(body: Uint8Array, timeoutMs: number): Promise<GroupChangeOutcome> {
     const { runtime } = this.#options;
     const { group, change, by } = unpackEnvelope(body).header as ChangeHeader;

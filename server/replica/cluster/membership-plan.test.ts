@@ -40,7 +40,7 @@ function view({ voters = ['n1', 'n2', 'n3'], learners = [], dead = [], silent = 
 const fresh = (name: string): MemberInfo => member(name, { id: `${name}@2`, incarnation: '2' });
 
 describe('adding', () => {
-  test('brings a learner that is waited for', () => {
+  test('adds a learner that has yet to join', () => {
     expect(planAdd(view(), fresh('n4'), null)).toMatchObject({
       kind: 'propose',
       changes: [{ type: 'add-learner', id: 'n4@2' }],
@@ -48,7 +48,7 @@ describe('adding', () => {
     });
   });
 
-  test('is done when it was asked for before', () => {
+  test('is idempotent', () => {
     const awaited = member('n4', { claim: null });
     expect(planAdd(view({ learners: [awaited] }), fresh('n4'), null)).toEqual({ kind: 'done', member: awaited });
     expect(planAdd(view({ learners: [fresh('n4')] }), fresh('n4'), null)).toMatchObject({ kind: 'done' });
@@ -64,7 +64,7 @@ describe('adding', () => {
     expect(planAdd(view(), wanted, replaces)).toMatchObject({ kind: 'refused', code });
   });
 
-  test('refuses a name that has come, though it does not vote yet', () => {
+  test('refuses the name of a member that has joined, though it does not vote yet', () => {
     expect(planAdd(view({ learners: [member('n4', { claim: 'c' })] }), fresh('n4'), null)).toMatchObject({ code: 'member-exists' });
   });
 });
@@ -102,12 +102,12 @@ describe('replacing', () => {
     expect(planAdd(view({ learners: [rival] }), fresh('n4'), 'n2')).toMatchObject({ code: 'member-change-pending' });
   });
 
-  test('lets somebody else lead before the leader goes', () => {
+  test('transfers leadership before the leader is removed', () => {
     const successor = member('n4', { claim: 'c', replaces: 'n1@1' });
     expect(planPromotion(view({ learners: [successor] }), 'n4@1', 5)).toEqual({ kind: 'hand-over', to: 'n3@1' });
   });
 
-  test('of the only voter goes by way of two', () => {
+  test('of the only voter passes through a configuration with two voters', () => {
     const successor = member('n4', { claim: 'c', replaces: 'n1@1' });
     expect(planPromotion(view({ voters: ['n1'], learners: [successor] }), 'n4@1', 5)).toMatchObject({
       changes: [{ type: 'add-voter', id: 'n4@1' }],
@@ -138,12 +138,12 @@ describe('removing', () => {
 describe('making voters', () => {
   const learner = member('n4', { claim: 'c' });
 
-  test('stops at so many', () => {
+  test('stops at the maximum number of voters', () => {
     expect(planPromotion(view({ learners: [learner] }), 'n4@1', 3)).toBeNull();
     expect(planPromotion(view({ learners: [learner] }), 'n4@1', 4)).toMatchObject({ changes: [{ type: 'add-voter', id: 'n4@1' }] });
   });
 
-  test('waits while it would leave too few that live', () => {
+  test('waits while too few voters would be alive', () => {
     expect(planPromotion(view({ learners: [learner], dead: ['n2', 'n3'] }), 'n4@1', 5)).toBeNull();
   });
 });

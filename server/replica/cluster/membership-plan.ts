@@ -134,7 +134,7 @@ function planNewDisk(view: MembershipView, wanted: MemberInfo, old: MemberInfo):
   return propose(changes, { ...wanted, claim: null });
 }
 
-/** Whether a member was added and has not come yet. */
+/** Whether a member was added and has not joined yet. */
 function isAwaited({ conf }: MembershipView, member: MemberInfo): boolean {
   return member.claim === null && conf.learners.includes(member.id);
 }

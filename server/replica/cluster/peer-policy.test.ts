@@ -7,7 +7,7 @@ import { checkPeer } from './peer-policy.ts';
 function member(name: string, claim?: string | null): MemberInfo {
   return { id: `${name}@aa`, name, incarnation: 'aa', peer: '127.0.0.1:1', url: 'http://127.0.0.1:2', claim };
 }
-/** Two members that formed the cluster, one that was added but has not come yet, and one that has joined. */
+/** Two members that formed the cluster, one that was added but has not joined yet, and one that has joined. */
 const members: readonly MemberInfo[] = [member('n1'), member('n2'), member('n3', null), member('n4', 'c4')];
 const stranger = { formed: false, clusterId: null, lineageId: null, incarnation: null };
 const formed: NodeIdentity = {
@@ -76,7 +76,7 @@ describe('a formed node', () => {
   });
 });
 
-test('hears everybody out while it has nothing', () => {
+test('accepts every peer while its disk is empty', () => {
   for (const change of [{}, { formed: false }, { clusterId: 'c2' }])
     expect(checkPeer(empty, { members: [], appliedIndex: 0 }, hello(change))).toBe('accept');
 });

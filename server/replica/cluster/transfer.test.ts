@@ -29,20 +29,20 @@ function world(heard: readonly (readonly string[])[]) {
   return { asked, end: async () => handOver(host, pause, { monotonicMs: () => nowMs } as Runtime, 200), passed: () => nowMs };
 }
 
-test('leadership goes to the furthest voter that was heard from', async () => {
+test('leadership goes to the active voter with the longest log', async () => {
   const { asked, end } = world([['b', 'c']]);
   await end();
   expect(asked).toEqual(['c']);
 });
 
-test('leadership waits for the next answer when the leader has just begun to listen anew', async () => {
+test('a transfer waits for the next response when the leader has just reset which voters are active', async () => {
   const { asked, end, passed } = world([[], [], ['b']]);
   await end();
   expect(asked).toEqual(['b']);
   expect(passed()).toBe(60);
 });
 
-test('a node that hears nobody waits no longer than it may', async () => {
+test('a node without an active follower waits no longer than the grace period', async () => {
   const { asked, end, passed } = world([[]]);
   await end();
   expect(asked).toEqual([]);

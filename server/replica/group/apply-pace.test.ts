@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ApplyPace } from './apply-pace.ts';
 
-/** A pace on a clock of its own, and what happens when its timers are due. */
+/** An `ApplyPace` on a fake clock. */
 function paced() {
   const timers = new Map<() => void, number>();
   let nowMs = 0;
@@ -36,7 +36,7 @@ test('the first entry after a pause is applied at once, and the next ones wait u
   expect([wakes(), pace.resting, pace.rests(2)]).toEqual([1, false, false]);
 });
 
-test('many entries do not wait, and end the rest of those before them', () => {
+test('a large backlog is applied at once, with the entries that were delayed', () => {
   const { pace, turn, timers } = paced();
   pace.rests(1);
   turn(1);
@@ -44,7 +44,7 @@ test('many entries do not wait, and end the rest of those before them', () => {
   expect([pace.rests(64), pace.resting, timers.size]).toEqual([false, false, 0]);
 });
 
-test('where somebody has waited, nothing waits for the next second', () => {
+test('after a request has waited, nothing is delayed for a second', () => {
   const { pace, turn } = paced();
   pace.awaited();
   turn(998);

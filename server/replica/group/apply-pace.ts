@@ -4,7 +4,7 @@ import type { Runtime } from '../../node/runtime.ts';
 const INTERVAL_MS = 10;
 /** Number of unapplied entries that ends the interval early. */
 const ENTRIES_MAX = 64;
-/** Time for which everything is applied at once after somebody has waited, because readers come back. */
+/** Time for which everything is applied at once after somebody has waited, because more reads are likely to follow. */
 const PROMPT_MS = 1_000;
 
 /**
@@ -16,7 +16,7 @@ export class ApplyPace {
   readonly #wake: () => void;
   #appliedAtMs = Number.NEGATIVE_INFINITY;
   #promptUntilMs = Number.NEGATIVE_INFINITY;
-  /** Ends the timer that entries wait for; null if none do. */
+  /** Cancels the timer that entries wait for; null if none do. */
   #endRest: (() => void) | null = null;
 
   /** @param wake called when entries have waited long enough */
@@ -52,7 +52,7 @@ export class ApplyPace {
     return true;
   }
 
-  /** Ends a rest, because entries are applied now. */
+  /** Ends the delay, because entries are applied now. */
   goOn(): void {
     this.#endRest?.();
     this.#endRest = null;

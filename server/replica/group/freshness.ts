@@ -8,7 +8,7 @@ import type { ReadQuestion } from '../../node/read-index-queue.ts';
 export class Freshness {
   readonly #intervalMs: number;
   #currentMs: number | null = null;
-  /** The open question. Its index is null until the leader responds. */
+  /** The pending read index request. Its index is null until the leader responds. */
   #asked: { readonly atMs: number; readonly index: number | null } | null = null;
   #nextMs = Number.NEGATIVE_INFINITY;
 
@@ -16,7 +16,7 @@ export class Freshness {
     this.#intervalMs = intervalMs;
   }
 
-  /** The question to ask now, if one is due. */
+  /** The read index request to send now, if one is due. */
   question(nowMs: MonotonicMs, appliedIndex: number): ReadQuestion | null {
     this.#settle(appliedIndex);
     if (this.#asked !== null || nowMs < this.#nextMs) return null;

@@ -90,7 +90,7 @@ export interface GroupCallbacks {
   write(number: number, write: GroupWrite | null): void;
   /** Passes on proposals that this node may not propose itself: to `leader`, or back to `requeue`. */
   forward(leader: PeerId, proposals: readonly Proposal[]): void;
-  /** The state file was replaced, so readers have to open the new one. */
+  /** The state file was replaced, so read connections have to open the new one. */
   reopened(state: OpenedState): void;
   membersChanged(): void;
   roleChanged(): void;
@@ -423,8 +423,8 @@ export class GroupReplica {
   }
 
   /**
-   * Puts the received state in force. The state comes first, then the mark in the log. If the process ends in between, the next start
-   * completes it.
+   * Installs the received state. The state comes first, then the mark in the log. If the process ends in between, the next start completes
+   * it.
    */
   #install(wanted: SnapshotMetadata): boolean {
     const staged = this.#staged;

@@ -9,7 +9,7 @@ function ack(index: number, more: { readonly term?: number; readonly to?: string
 const BEAT: Message = { type: 'heartbeat-resp', from: 'b', to: 'a', term: 2, read: 0 };
 
 describe('an acknowledgement', () => {
-  it('leaves at once when it names a new position, term or leader, or rejects', () => {
+  it('is sent at once when it names a new position, term or leader, or rejects', () => {
     const acks = new RepeatedAcks();
     for (const message of [ack(5), ack(6), ack(6, { term: 3 }), ack(6, { term: 3, to: 'c' }), ack(6, { term: 3, to: 'c', rejected: true })])
       expect(acks.sift([message], true)).toEqual([message]);
@@ -24,7 +24,7 @@ describe('an acknowledgement', () => {
     expect(acks.sift([BEAT], false)).toEqual([BEAT]);
   });
 
-  it('that repeats the last one leaves at once when nothing was committed: its leader looks for where to go on', () => {
+  it('that repeats the last one is sent at once when nothing was committed, because its leader is probing', () => {
     const acks = new RepeatedAcks();
     acks.sift([ack(5)], false);
     expect(acks.sift([ack(5)], false)).toEqual([ack(5)]);

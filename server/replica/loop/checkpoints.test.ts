@@ -43,7 +43,7 @@ type Mutable<T> = { -readonly [key in keyof T]: T[key] };
 
 type Replica = CheckpointSubject & CompactedReplica;
 
-/** Connects a checkpointer and a log cutter as the host does. */
+/** Connects a checkpointer and a log compactor as the host does. */
 function checkpointer(
   log: MemoryLogStore,
   { limits: own = limits, ...options }: Partial<Omit<CheckpointerOptions, 'limits'>> & { readonly limits?: typeof limits } = {},
@@ -82,7 +82,7 @@ function replicaAt(term: number, index: number, followers: readonly Partial<Prog
   };
 }
 
-test('the state of a group in which nothing happens is looked at once, and again after the next entry', async () => {
+test('the state of an idle group is checked once, and again after the next entry', async () => {
   const point = checkpointer(await logTo(12), { limits: { ...CHECKPOINT_LIMITS, ...LOG_TAIL_LIMITS, intervalMs: 1e9 } });
   let looks = 0;
   const looked = (index: number): Replica => {
@@ -153,7 +153,7 @@ test('the write-ahead log is synced in pieces while it grows, one at a time, and
 });
 
 describe('the log behind a checkpoint', () => {
-  test('is cut, up to its tail', async () => {
+  test('is compacted, up to its tail', async () => {
     const log = await logTo(12);
     checkpointer(log).run(replicaAt(2, 10), 0);
     expect(log.group('default').base()).toMatchObject({ term: 2, index: 8 });
@@ -170,7 +170,7 @@ describe('the log behind a checkpoint', () => {
     expect(log.group('default').base().index).toBe(base);
   });
 
-  test('is kept for a follower that was heard a moment ago, though the core has just begun to count anew, and for nobody who is gone', async () => {
+  test('is retained for a recently active follower, though the core has just reset its activity, but not for a disconnected one', async () => {
     const log = await logTo(50);
     const point = checkpointer(log, { limits: { ...limits, intervalMs: 0 } });
     const follower = { match: 20 };
@@ -212,7 +212,7 @@ describe('the log behind a checkpoint', () => {
     }
   });
 
-  test('is kept by a new leader for all, until it can know who is there', async () => {
+  test('is retained by a new leader for all followers, until it knows which are active', async () => {
     const log = await logTo(50);
     checkpointer(log).run(replicaAt(2, 50, [{ match: 20, recentActive: false }]), 0);
     expect(log.group('default').base().index).toBe(20);
@@ -272,7 +272,7 @@ describe('a large checkpoint', () => {
     };
   }
 
-  test('is copied by another thread, the rest while committed entries wait, and only then cuts the log', async () => {
+  test('is copied by another thread, the rest while committed entries wait, and only then compacts the log', async () => {
     const { log, point, replica, events, copied } = await large();
     for (let tick = 0; tick < 3; tick += 1) point.run(replica, tick);
     expect(events).toEqual(['copy']);
@@ -286,7 +286,7 @@ describe('a large checkpoint', () => {
     expect(point.completed).toBe(1);
   });
 
-  test('keeps nobody waiting where the other thread has left little', async () => {
+  test('does not pause applying if the other thread has left little', async () => {
     const { point, replica, events, copied } = await large();
     point.run(replica, 0);
     await copied(undefined, 10);
@@ -340,7 +340,7 @@ describe('a large checkpoint', () => {
   test.each<[string, (replica: Mutable<Replica>) => void]>([
     ['was taken out of service', (replica) => (replica.serving = false)],
     ['has received another state', (replica) => (replica.machine = { ...replica.machine })],
-  ])('is left where the replica %s meanwhile', async (_what, change) => {
+  ])('is abandoned if the replica %s meanwhile', async (_what, change) => {
     const { point, replica, events, copied } = await large();
     point.run(replica, 0);
     change(replica);

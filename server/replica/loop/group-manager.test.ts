@@ -62,7 +62,7 @@ describe('a group that the registry lists', () => {
     });
   });
 
-  test('is waited for by everybody else: such a node has nothing, votes for nothing and reads nothing', async () => {
+  test('awaits a snapshot on all other members, which have no data, do not vote and serve no reads', async () => {
     const others = [{ ...(formed.members[0] as (typeof formed.members)[number]), id: 'n1@earlier-disk' }];
     const disk = newDisk(formed);
     await running(disk, registry({ ...orders, first: others }), async (one) => {
@@ -76,7 +76,7 @@ describe('a group that the registry lists', () => {
     });
   });
 
-  test('is none of the business of a node that is not among its members', async () => {
+  test('is ignored by a node that is not among its members', async () => {
     const lister = registry({ ...orders, members: ['n2'], first: [] });
     await running(newDisk(formed), lister, async (one) => {
       await leads(one, DEFAULT_GROUP);
@@ -104,7 +104,7 @@ describe('a group that was removed', () => {
     one.log.close();
   });
 
-  test('goes with its state and its log, and never begins again, whatever the registry says', async () => {
+  test('is deleted with its state and its log, and never begins again, whatever the registry says', async () => {
     const [disk, lister] = [newDisk(formed), registry(orders)];
     await running(disk, lister, async (one) => {
       await leads(one, 'orders');
@@ -142,7 +142,7 @@ describe('a group that was removed', () => {
   });
 });
 
-test('groups come and go by commands in the log of the main group', async () => {
+test('groups are created and removed by commands in the log of the main group', async () => {
   const disk = newDisk(formed);
   const one = world(formed, { disk, electionTicks: 2 });
   await one.node.start();

@@ -93,7 +93,7 @@ export class GroupManager {
   /** Opens the groups at the start, the main group first, and completes removals that were under way. */
   async start(): Promise<void> {
     const { identity, signal } = this.#options;
-    // Opening a group calls `look`. The registry is looked at once all groups are open.
+    // Opening a group calls `poll`. The registry is checked only once all groups are open.
     this.#working = true;
     await this.#completeRemovals();
     const { members } = identity.current;

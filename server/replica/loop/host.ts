@@ -44,7 +44,7 @@ const CONTACT_TIMEOUTS = 3;
 /** Heartbeats per election timeout in idle groups. Busy groups send one at every tick. */
 const QUIET_BEATS = 3;
 
-/** Functions that are told of events: those of the engine on this thread, or those of the simulator. */
+/** Event callbacks: those of the engine on this thread, or those of the simulator. */
 export interface HostObserver {
   /** The view of a group may have changed. Called once per turn and group. */
   published(group: string): void;
@@ -105,7 +105,7 @@ export class ReplicaHost implements NodeGroups {
   readonly #installing = new Map<string, number>();
   /** Groups with input since the last turn, in the order of its arrival. */
   readonly #due = new Set<string>();
-  /** Ticks since quiet groups last sent their heartbeats. */
+  /** Ticks since idle groups last sent their heartbeats. */
   #sinceBeats = 0;
   #scheduled = false;
   #turning = false;

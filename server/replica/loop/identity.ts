@@ -20,7 +20,8 @@ export interface NodeIdentity {
   /** Members in the first configuration, from `draft` on. For a node that has joined, those of the configuration that it joined. */
   readonly members: readonly MemberInfo[];
   /**
-   * Random text that this node drew before it first asked to join. A node that comes later under its name has another disk, and is refused.
+   * Random text that this node generated before it first asked to join. A node that comes later under its name has another disk, and is
+   * refused.
    */
   readonly claim?: string | undefined;
   /** First index of the group `default` at which every replica knows this member; 1 for members that formed the cluster. */

@@ -19,7 +19,7 @@ const standing = (change: Partial<Standing> = {}): Standing => ({
 const entries = (from: number, to: number, term: number) => Array.from({ length: to - from + 1 }, (_, at) => ({ index: from + at, term }));
 
 describe('the steps of an entry', () => {
-  test('are told as durations, each as soon as it was taken and not before', () => {
+  test('are reported as durations, each as soon as it was taken and not before', () => {
     const { time, journal } = started();
     journal.received(1, entries(6, 7, 2));
     time.now = 1002;
@@ -64,7 +64,7 @@ describe('the steps of an entry', () => {
     expect(journal.report(1).entry).toMatchObject({ term: 1, durableAgoMs: 500 });
   });
 
-  test('are not told of an entry that is unknown, or forgotten', () => {
+  test('are not reported for an entry that is unknown, or forgotten', () => {
     const { journal } = started();
     journal.received(1, entries(1, ENTRIES_MAX + 1, 1));
     journal.reached(ENTRIES_MAX + 1, ENTRIES_MAX + 1);

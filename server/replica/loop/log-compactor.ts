@@ -27,7 +27,7 @@ interface Follower {
   backlog: number;
 }
 
-/** The part of a replica that the cutter needs. */
+/** The part of a replica that the compactor needs. */
 export interface CompactedReplica {
   readonly group: string;
   readonly machine: Pick<StateMachine, 'applied' | 'confState'>;
@@ -37,7 +37,8 @@ export interface CompactedReplica {
 }
 
 /**
- * Cuts the log of a group after a completed checkpoint of its state. It keeps a tail, so that slow followers need no snapshot (rule R13).
+ * Compacts the log of a group after a completed checkpoint of its state. It keeps a tail, so that slow followers need no snapshot (rule
+ * R13).
  */
 export class LogCompactor {
   readonly #log: LogStore;
@@ -45,7 +46,7 @@ export class LogCompactor {
   readonly #contactMs: number;
   /**
    * Time at which each follower was last heard from, by group, for the groups that this node leads. The core forgets active members at
-   * every election timeout. A cut at that moment would keep nothing for a follower that is receiving a snapshot.
+   * every election timeout. A compaction at that moment would keep nothing for a follower that is receiving a snapshot.
    */
   readonly #followers = new Map<string, Map<PeerId, Follower>>();
 
@@ -97,7 +98,8 @@ export class LogCompactor {
         follower.backlog = 0;
         continue;
       }
-      // Its backlog may exceed the bound in bytes, and grows while the snapshot is installed. Cutting it would cause snapshots without end.
+      // Its backlog may exceed the bound in bytes, and grows while the snapshot is installed. Compacting it would cause snapshots without
+      // end.
       const inBytes = log.tailStart(lastIndex, bytesFor(followerEntriesMax));
       const needs = state === 'snapshot' ? pendingSnapshot : Math.max(match, Math.min(inBytes, lastIndex - 2 * follower.backlog));
       // On a short disk that backlog would keep the leader from accepting writes, for as long as the follower takes.

@@ -56,14 +56,14 @@ async function open(
 }
 
 describe('a state that was installed, and a log without the mark of it', () => {
-  test('come together when the log is shorter', async () => {
+  test('are reconciled when the log is shorter', async () => {
     const at: LogPosition = { term: 3, index: 20 };
     const { opening, log } = await open(entriesOf(2, 2, 9), stateAt(at, at));
     expect(opening.kind).toBe('ok');
     expect(log.group('default').base()).toMatchObject(at);
   });
 
-  test('come together when the log is longer, with entries that were never committed', async () => {
+  test('are reconciled when the log is longer, with entries that were never committed', async () => {
     const at: LogPosition = { term: 3, index: 20 };
     const { opening, log } = await open(entriesOf(2, 2, 30), stateAt(at, at));
     expect(opening.kind).toBe('ok');

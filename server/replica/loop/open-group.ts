@@ -1,4 +1,4 @@
-/** Opens a node's state and log of a group, and judges whether they belong together. */
+/** Opens a node's state and log of a group, and checks whether they belong together. */
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { type GroupLog, type GroupWrite, LogCorruptionError, type LogStore } from '../../log/types.ts';
 import { emptyConfState } from '../../raft/confchange.ts';
@@ -14,7 +14,7 @@ export type GroupOpening =
 /**
  * Opens a group. The applied index has to be between the start and the end of the log. If it is beyond the end, the log has lost
  * acknowledged entries; if it is before the start, the state has. Both are damage, with one exception: the process may have ended after a
- * snapshot was put in force and before the log's mark for it was durable. That is completed here.
+ * snapshot was installed and before the log's mark for it was durable. That is completed here.
  */
 export async function openGroup(
   group: string,

@@ -35,8 +35,8 @@ function core(id: string, term: number): { readonly node: RawNode; install(snaps
 }
 
 /**
- * A sender of snapshots whose copies are at `copy`. Each question for the term in which its node leads gets the next one of `leads`.
- * Returns the sender with a record of what it did.
+ * A sender of snapshots whose copies are at `copy`. Each lookup of the term in which its node leads gets the next one of `leads`. Returns
+ * the sender with a record of what it did.
  */
 function sender(copy: SnapshotMetadata, leads: readonly (number | null)[], refusal?: string) {
   const pauses: number[] = [];
@@ -90,13 +90,13 @@ describe('a copy that is of a later term than the message that announced it', ()
     expect([streams, reports, disposed()]).toEqual([[], [false], 1]);
   });
 
-  test('is sent under the term of now by a node that leads again', async () => {
+  test('is sent under the current term by a node that leads again', async () => {
     const { send, streams, reports } = sender(later, [5, 7]);
     await send(announced);
     expect([streams, reports]).toEqual([[{ ...announced, term: 7, snapshot: later }], [true]]);
   });
 
-  test('is not taken in', async () => {
+  test('is rejected by the receiver', async () => {
     const host = { self: 'n2@0', replica: () => ({}) } as unknown as ReplicaHost;
     const meta = packEnvelope({ kind: 'snapshot', group: 'default', message: { ...announced, snapshot: later }, sizeBytes: 0 });
     const storage = { stage: () => Promise.reject(new Error('must not be staged')) } as unknown as StateStorage;

@@ -1,6 +1,6 @@
 import { type GroupLog, LogCorruptionError, type LogStore } from '../../log/types.ts';
 
-/** Replaces a damaged log and answers every question with the reason. The node can then start, quarantined, and report the damage. */
+/** Replaces a damaged log and fails every call with the reason. The node can then start, quarantined, and report the damage. */
 export class UnreadableLog implements LogStore {
   readonly isScrubbing = false;
   readonly #reason: string;

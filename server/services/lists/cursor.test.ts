@@ -30,7 +30,7 @@ const call = (mode: 'eventual' | null): Call => ({
   relayed: false,
 });
 
-test('comes back as it was made, and makes its reader wait for its state', () => {
+test('round-trips, and makes the next request wait for its state', () => {
   const text = encodeCursor({ engine, map: { epoch: 0 } }, 'default', QUESTION, { term: 1, index: 7 }, 'größe/1');
   expect(text).toMatch(/^[\w-]+$/);
   const cursor = decodeCursor(engine, QUESTION, text, isText);
@@ -42,7 +42,7 @@ test('comes back as it was made, and makes its reader wait for its state', () =>
   }
 });
 
-test('belongs to one question', () => {
+test('is valid for one list only', () => {
   const text = encodeCursor({ engine, map: { epoch: 0 } }, 'default', QUESTION, { term: 1, index: 7 }, 'k');
   for (const other of [
     ['entries', 'b', '', true],
@@ -54,7 +54,7 @@ test('belongs to one question', () => {
   }
 });
 
-test('is over once the cluster was restored', () => {
+test('expires once the cluster was restored', () => {
   const text = encodeCursor({ engine, map: { epoch: 0 } }, 'default', QUESTION, { term: 1, index: 7 }, 'k');
   const restored = new TestCluster({
     lineages: [
@@ -66,7 +66,7 @@ test('is over once the cluster was restored', () => {
   restored.close();
 });
 
-test('is refused when it is none', () => {
+test('is refused when it is malformed', () => {
   const forge = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url');
   const [version, hash, state] = JSON.parse(
     Buffer.from(encodeCursor({ engine, map: { epoch: 0 } }, 'default', QUESTION, { term: 1, index: 7 }, 'k'), 'base64url').toString(),

@@ -1,8 +1,8 @@
 /**
- * Cursors of lists: opaque to clients, versioned, and bound to the question and to the state that the first page was read from. The next
+ * Cursors of lists: opaque to clients, versioned, and bound to the list key and to the state that the first page was read from. The next
  * page is read only from a state that has reached that one.
  *
- *     base64url( JSON [ 1, hash of the question, token of the state, position ] )
+ *     base64url( JSON [ 1, hash of the list key, token of the state, position ] )
  */
 import { createHash } from 'node:crypto';
 import {
@@ -23,7 +23,7 @@ import type { ShardMap } from '../routing/shard-map.ts';
 
 const FORMAT = 1;
 
-/** A list's question: its route, its filters, and the scope of the caller. A cursor is valid for an equal question only. */
+/** Identifies a list: its route, its filters, and the scope of the caller. A cursor is valid for an equal key only. */
 export type Question = readonly (string | number | boolean | null | readonly string[])[];
 
 export interface Cursor<P> {
@@ -75,8 +75,8 @@ export function encodeVectorCursor(
  * Decodes a cursor.
  *
  * @param isPosition whether a value is a position in this list
- * @throws ServiceError `invalid-cursor` if the text is no cursor or belongs to another question, `cursor-expired` if the cluster was
- * restored since
+ * @throws ServiceError `invalid-cursor` if the text is no cursor or belongs to another list, `cursor-expired` if the cluster was restored
+ * since
  */
 export function decodeCursor<P>(engine: Engine, question: Question, text: string, isPosition: (value: unknown) => value is P): Cursor<P> {
   const invalid = (detail: string): ServiceError =>

@@ -1,6 +1,6 @@
 /**
  * Reads that span groups. Each group honours its own element of the token, and all of them answer or none. Their states need not be from
- * the same moment, but each range that is moving is in exactly one of the answers.
+ * the same moment, but each range that is moving is in exactly one of the results.
  */
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { disagreement } from '../../shards/agreement.ts';
@@ -24,13 +24,13 @@ const recordsOf = new WeakMap<Services, Map<string, { readonly at: number; reado
 export type FanOutResult<N extends QueryName> = readonly ReadResult<AnswerOf<N>>[];
 
 export interface FanOutOptions<N extends QueryName> {
-  /** Whether each moving range has to be in exactly one answer. True by default. */
+  /** Whether each moving range has to be in exactly one result. True by default. */
   readonly settled?: boolean | undefined;
   /** The groups to ask; all by default. */
   readonly among?: NeededGroups | undefined;
   /** Returns the query for the archive of a retired group, which `default` keeps; null if it has nothing to add. */
   readonly archivedOf?: ((group: string) => Query<N> | null) | undefined;
-  /** Returns better queries for groups whose answers are too short. The new answers replace the first ones. Called once. */
+  /** Returns larger queries for groups whose results are too short. The new results replace the first ones. Called once. */
   readonly again?: ((parts: FanOutResult<N>) => ReadonlyMap<string, Query<N>>) | undefined;
 }
 

@@ -7,7 +7,7 @@ import { ServiceError } from '../errors.ts';
 
 /** Position at which a list continues in one group. */
 export interface GroupPlace<P> {
-  /** Last place that was returned; null if the group has returned none. */
+  /** Last position that was returned; null if the group has returned none. */
   readonly at: P | null;
   /** Index of the state that the first page was read from. */
   readonly asOf: number;

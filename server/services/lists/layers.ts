@@ -39,7 +39,7 @@ function causesIn({ engine, map, remote }: Services, namespace: string, others: 
     }));
 }
 
-/** The keys that have been put into a layer since it was read; null if that cannot be told. */
+/** The keys that have been put into a layer since it was read; null if that cannot be determined. */
 async function putsSince(
   services: Services,
   call: Call,

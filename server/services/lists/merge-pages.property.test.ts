@@ -77,6 +77,6 @@ test('a page is the same when whole pages are asked only of the groups whose sha
       },
     ),
   );
-  // If rows are spread by chance, a second question is seldom needed.
+  // If rows are spread by chance, a second query is seldom needed.
   expect(whole / asked).toBeLessThan(0.1);
 });

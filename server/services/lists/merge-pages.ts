@@ -4,15 +4,15 @@ export interface GroupPage<R, P> {
   readonly group: string;
   /** Rows in the order of the list. */
   readonly rows: readonly R[];
-  /** Place after which the page begins; null at the start of the list. */
+  /** Position after which the page begins; null at the start of the list. */
   readonly start: P | null;
-  /** Place up to which the group was searched; null if it has no more rows. */
+  /** Position up to which the group was searched; null if it has no more rows. */
   readonly next: P | null;
 }
 
 export interface MergeOrder<R, P> {
   readonly placeOf: (row: R) => P;
-  /** Compares places, also of different groups. Negative if `a` comes first. */
+  /** Compares positions, also of different groups. Negative if `a` comes first. */
   readonly compare: (a: P, groupOfA: string, b: P, groupOfB: string) => number;
   readonly rowsMax: number;
   /** Most bytes in a page. A single larger row still makes a page of its own. */
@@ -22,7 +22,7 @@ export interface MergeOrder<R, P> {
 
 export interface MergedPage<R, P> {
   readonly rows: readonly { readonly group: string; readonly row: R }[];
-  /** Place at which each group with more rows continues; null for its start. Empty after the last page. */
+  /** Position at which each group with more rows continues; null for its start. Empty after the last page. */
   readonly next: ReadonlyMap<string, P | null>;
 }
 

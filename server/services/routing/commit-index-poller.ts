@@ -1,6 +1,6 @@
 /**
- * Asks the leader for its commit index on behalf of all reads of one group that wait for a version. There is at most one question per 20
- * ms, and its answer counts only for reads that were waiting before it was sent.
+ * Asks the leader for its commit index on behalf of all reads of one group that wait for a version. There is at most one request per 20 ms,
+ * and its response counts only for reads that were waiting before it was sent.
  */
 import type { TokenElement } from '../../../lib/contract/token.ts';
 import type { MonotonicMs } from '../../clock/clock.ts';
@@ -9,11 +9,11 @@ import { type Waiter, afterEvent, isCommitted } from '../../consistency/waiter.t
 import type { Engine } from '../../engine/types.ts';
 
 const QUESTION_INTERVAL_MS = 20;
-/** Longest interval between two questions: it doubles up to this while answers bring nothing new. */
+/** Longest interval between two polls: it doubles up to this while responses bring nothing new. */
 const QUESTION_INTERVAL_MS_MAX = 640;
 const QUESTION_TIMEOUT_MS = 2_000;
 
-/** One waiting read, as the inquiry keeps it. */
+/** One waiting read. */
 export interface Registration {
   waiter: Waiter;
   readonly onRefusal: (refusal: Refusal) => void;
@@ -74,14 +74,14 @@ export class CommitIndexPoller {
     this.#askedAtMs = this.#monotonicMs();
     this.#tickets += 1;
     const asked = this.#tickets;
-    // A failed question counts as no answer: waiting reads end at their own deadlines.
+    // A failed request counts as no response: waiting reads end at their own deadlines.
     const outcome = await this.#engine.readIndex(this.#group, { timeoutMs: QUESTION_TIMEOUT_MS }).catch(() => null);
     this.#asking = false;
     if (outcome?.kind === 'stopping') return;
     if (outcome?.kind === 'ok') this.#rule(asked, outcome.index);
     const open = [...this.#waiting].filter(({ waiter }) => !isCommitted(waiter));
     if (open.length === 0) return;
-    // Reads that registered after the question was sent need another one soon; the others can wait longer.
+    // Reads that registered after the request was sent need another one soon; the others can wait longer.
     const slower = Math.min(this.#intervalMs * 2, QUESTION_INTERVAL_MS_MAX);
     this.#intervalMs = open.some(({ waiter }) => waiter.ticket > asked) ? QUESTION_INTERVAL_MS : slower;
     this.#schedule();

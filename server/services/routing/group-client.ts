@@ -122,7 +122,7 @@ export class EngineGroupClient implements GroupClient {
     }
   }
 
-  /** Reads through another node, linearizably: the answer has everything that was acknowledged before. */
+  /** Reads through another node, linearizably: the result has everything that was acknowledged before. */
   async #elsewhere<N extends QueryName>(group: string, query: Query<N>): Promise<ReadAnswer<N>> {
     const { applied, data, guard } = await this.#remote.read(wholeGroup(group), query, this.#call);
     return { applied, data, guard };

@@ -43,7 +43,7 @@ export class LostVersions {
     for (const element of token) {
       const named = registry.groups.find(({ id }) => id === element.group);
       if (named === undefined) continue;
-      // The replica that responds judges the forks of its own group.
+      // The replica that responds checks the forks of its own group.
       const forks = named.id === group ? [] : this.#forksOf(named, ancestry);
       if (this.#isOfNamesake(element, named, ancestry) || isCutOff(element, forks))
         throw lostError(element, `the cluster was restored since then, and has not kept that version of the group ${named.id}`);

@@ -1,14 +1,14 @@
 /**
- * Finds the place of a request: the group that keeps its namespace, and what the caller's token demands of the replica that answers. Each
- * attempt at a request finds it once, and uses it throughout.
+ * Finds the placement of a request: the group that owns its namespace, and what the caller's token demands of the replica that answers.
+ * Each attempt at a request finds it once, and uses it throughout.
  *
  * This node's registry may be behind the cluster, and so may the replica to which it leads. Together they could show an old value as fresh.
  * The registry epoch in a token does not rule that out, because the node that issued the token may have been behind as well.
  *
  * A version of another group is therefore harmless only if the registry here knows every move by which that group had received a range at
  * that version. If the namespace had been there, the registry would also know the move that took it away. This node's replica of that group
- * knows these moves. If it cannot tell, a quorum is asked: that of `default` for the registry, or that of the place, which knows whether it
- * keeps the namespace.
+ * knows these moves. If it cannot tell, a quorum is asked: that of `default` for the registry, or that of the chosen group, which knows
+ * whether it keeps the namespace.
  */
 import { DEFAULT_GROUP, EMPTY_TOKEN, type Token, type TokenElement } from '../../../lib/contract/token.ts';
 import type { Engine } from '../../engine/types.ts';
@@ -20,7 +20,7 @@ import type { RemoteGroups } from './remote.ts';
 import type { Demand, ShardMap } from './shard-map.ts';
 import type { Waits } from './waits.ts';
 
-/** Interval between two looks at the registry while a namespace is moving. */
+/** Interval between two checks of the registry while a namespace is moving. */
 const HOLD_MS = 15;
 
 export interface RequestPlacement extends Demand {
@@ -37,7 +37,7 @@ export interface RequestPlacement extends Demand {
 /** The group that keeps what belongs to the whole cluster: API keys, people, rules and the registry. */
 export const CLUSTER_GROUP = DEFAULT_GROUP;
 
-/** The place of a whole group, with no demand on its version. */
+/** The placement of a whole group, with no demand on its version. */
 export function wholeGroup(group: string): RequestPlacement {
   return { group, namespace: null, elements: EMPTY_TOKEN, appliedMin: 0, unexplained: EMPTY_TOKEN };
 }
@@ -66,24 +66,24 @@ export class PlacementResolver {
     this.#remote = remote;
   }
 
-  /** The place of a namespace by the registry as it is here; null if the token may name something newer. */
+  /** The placement of a namespace by the registry as it is here; null if the token may name something newer. */
   now(namespace: string, token: Token): RequestPlacement | null {
     const place = this.#placeNow(namespace, token);
     return place?.unexplained.length === 0 ? place : null;
   }
 
-  /** The place of a namespace, once the registry here is as new as the token. Gives up at the deadline. */
+  /** The placement of a namespace, once the registry here is as new as the token. Gives up at the deadline. */
   async find(namespace: string, token: Token, call: Call, deadlineMs: number): Promise<RequestPlacement> {
     const now = this.#placeNow(namespace, token);
     // If this node has replicas of all unexplained groups, they will explain the versions within milliseconds; meanwhile a quorum of the
-    // place is asked instead.
+    // chosen group is asked instead.
     if (now?.unexplained.every((element) => this.#isHere(element.group)) === true) return now;
     await this.#confirm(token, call, deadlineMs, () => this.now(namespace, token) !== null);
     // Elements that are still unexplained belong to other namespaces, unless the namespace is just arriving in their group.
     return this.#place(namespace, token, (element) => this.#isTold(element) || !this.#map.isArriving(namespace, element.group));
   }
 
-  /** Waits for a registry that places the namespace elsewhere, after `place` has answered that it does not keep it. */
+  /** Waits for a registry that places the namespace elsewhere, after `place` has responded that it does not own it. */
   async findAgain(namespace: string, place: RequestPlacement, token: Token, call: Call, deadlineMs: number): Promise<void> {
     await this.#confirm(token, call, deadlineMs, () => this.#map.place(namespace) !== place.group);
   }
@@ -109,7 +109,7 @@ export class PlacementResolver {
     if (index > (this.#confirmed.get(group) ?? 0)) this.#confirmed.set(group, index);
   }
 
-  /** The place of a whole group. Call `ready` first. */
+  /** The placement of a whole group. Call `ready` first. */
   ofGroup(group: string, token: Token): RequestPlacement {
     return { group, namespace: null, ...this.#map.demand(group, null, token), unexplained: EMPTY_TOKEN };
   }
@@ -190,8 +190,8 @@ export class PlacementResolver {
 }
 
 /**
- * The problem `moved`: no group was found in time that keeps the namespace, because it is changing hands or this node has not heard of the
- * change yet.
+ * The problem `moved`: no group was found in time that keeps the namespace, because it is moving or this node has not heard of the change
+ * yet.
  */
 export function movedError(namespace: string | null, epoch: number): ServiceError {
   const what = namespace === null ? 'namespaces are' : `${namespace} is`;

@@ -17,7 +17,7 @@ import { type Chain, TextStore, storedBytes } from './text-store.ts';
 
 /** Largest share of the cache that one result may take. */
 const ITEM_SHARE = 1 / 8;
-/** Estimated heap memory of an item and of a shelf, besides their names. */
+/** Estimated heap memory of an item and of a bucket, besides their names. */
 const ITEM_BYTES = 280;
 const SHELF_BYTES = 280;
 /** The cache holds one item for this many bytes of the thread's heap limit, so that small items cannot exhaust a small heap. */
@@ -69,7 +69,7 @@ interface Checked {
   readonly index: number;
   /** Null if the term is unknown, which is only so directly after the group was cleared. */
   readonly position: LogPosition | null;
-  /** The read guard at that position or later. Policies raise it without changing an entry. */
+  /** The rules' epoch that reads need, at that position or later. Policies raise it without changing an entry. */
   readonly guard: number | undefined;
 }
 

@@ -35,7 +35,7 @@ export interface ReadGate {
 export type GateFactory = (rules: Rules, waitForRules: (epoch: number, call: Call) => Promise<void>) => ReadGate;
 
 /**
- * Waits for the rules that another group has seen. Without them, this node may not know that a value is restricted, or that its reader has
+ * Waits for the rules that another group has seen. Without them, this node may not know that a value is restricted, or that the caller has
  * lost access.
  *
  * @throws ServiceError `rules-not-reached`

@@ -1,6 +1,6 @@
 /**
- * Reads of namespaces and groups: finds their place, reads the replica here or on another node, and starts again if the namespace has moved
- * meanwhile. Every result passes the gate for restricted values.
+ * Reads of namespaces and groups: finds their placement, reads the replica here or on another node, and starts again if the namespace has
+ * moved meanwhile. Every result passes the gate for restricted values.
  */
 import type { Engine } from '../../engine/types.ts';
 import type { AnswerOf, Query, QueryName, ReadAnswer } from '../../state/types.ts';

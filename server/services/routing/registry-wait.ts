@@ -25,7 +25,7 @@ interface Asked {
   readonly about?: Token | undefined;
   readonly call: Call;
   readonly deadlineMs: number;
-  /** Whether the registry here answers the caller's question by now, so that the wait can end early. */
+  /** Whether the registry here is new enough for the caller by now, so that the wait can end early. */
   readonly settled: () => boolean;
 }
 
@@ -68,7 +68,7 @@ function refuseForeign(engine: Engine, token: Token): void {
   const ancestry = engine.identity(DEFAULT_GROUP);
   if (ancestry === null) throw notReady(DEFAULT_GROUP, engine.view(DEFAULT_GROUP));
   for (const element of token) {
-    // Only the history is judged here: the index counts in another group's log.
+    // Only the history is checked here: the index counts in another group's log.
     const foreign = checkHistory({ ...element, index: 0n }, ancestry);
     if (foreign !== null) throw refusalError(element, foreign);
   }

@@ -1,6 +1,6 @@
 /**
- * Answers questions of other nodes to the replicas of this one (`remote.ts` asks them). The asking node has authenticated the caller and
- * checked its rights, but may not know of a revocation yet.
+ * Handles requests of other nodes to the replicas of this one (`remote.ts` sends them). The requesting node has authenticated the caller
+ * and checked its rights, but may not know of a revocation yet.
  */
 import { parseToken } from '../../../lib/contract/token.ts';
 import { decodePrincipal } from '../../auth/principal.ts';
@@ -16,7 +16,7 @@ import { maxWaitOf } from './replica-reads.ts';
 import { proposeHere } from '../write/write-command.ts';
 
 /**
- * Answers one relayed question.
+ * Handles one relayed request.
  *
  * @param describe returns the member of `X-Confman-Replica` for a group of this node
  */
@@ -49,7 +49,7 @@ async function toldOf(
   try {
     if (query !== undefined) {
       const { rendered: _, ...read } = await replicas.scan(await placeOf(services, target, call), query, call);
-      // A caller who has lost only some permissions is checked by the asking node, once that has the rules that this state has seen.
+      // A caller who has lost only some permissions is checked by the requesting node, once that has the rules that this state has seen.
       narrowedCaller(services, call);
       return { kind: 'read', read: { ...read, replica: describe(target.group, read.waitedMs, read.applied.index) } };
     }
@@ -67,7 +67,7 @@ async function toldOf(
 }
 
 /**
- * The place as the asking node has found it, because its registry may be newer than the one here. It has already turned unexplained
+ * The placement as the requesting node has found it, because its registry may be newer than the one here. It has already turned unexplained
  * versions into a linearizable read.
  */
 async function placeOf({ places, map, waits }: Services, target: RemoteRequest['target'], call: Call): Promise<RequestPlacement> {

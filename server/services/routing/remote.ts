@@ -12,14 +12,14 @@ import type { RequestPlacement } from './placement.ts';
 import { maxWaitOf } from './replica-reads.ts';
 import type { ShardMap } from './shard-map.ts';
 
-/** Method that marks a relayed request as a question to a replica instead of a request to the API. */
+/** Method that marks a relayed request as addressed to a replica instead of the API. */
 export const GROUP_METHOD = 'GROUP';
 
 const SLACK_MS = 2_000;
 /** How long a cluster status is used to choose the node that is asked. */
 const STATUS_MS = 1_000;
 
-/** A question to another node's replica, as JSON. */
+/** A request to another node's replica, as JSON. */
 export interface RemoteRequest {
   /** `appliedMin` is missing if the asking node runs an earlier version: the answering node then works it out from the token. */
   readonly target: Pick<RequestPlacement, 'group' | 'namespace'> & Partial<Pick<RequestPlacement, 'appliedMin'>>;
@@ -29,7 +29,6 @@ export interface RemoteRequest {
   readonly propose?: { readonly command: ProposedCommand; readonly options: Omit<ProposeOptions, 'signal'> } | undefined;
 }
 
-/** The other node's answer to an `RemoteRequest`. */
 export type RemoteResponse =
   | { readonly kind: 'read'; readonly read: ReadResult<unknown> }
   | { readonly kind: 'proposed'; readonly outcome: ProposeOutcome }
@@ -97,7 +96,7 @@ export class RemoteGroups {
     throw failureOf(told, place.group);
   }
 
-  /** Asks one node after the other until one has a replica in service. Null if a node was asked and no answer came. */
+  /** Tries one node after the other until one has a replica in service. Null if a request was sent and timed out. */
   async #ask(
     place: RequestPlacement,
     call: Call,

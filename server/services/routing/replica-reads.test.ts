@@ -112,14 +112,14 @@ describe('reads of a replica', () => {
     expect(access.reads.now('a', QUERY, call(version))).toBeNull();
     const waiting = Array.from({ length: 50 }, () => access.reads.ofCluster(QUERY, call(version)));
     await expect.poll(() => access.waits.count).toBe(50);
-    // The first question was sent for the first waiter. One more may follow for the waiters that came after it.
+    // The first poll was sent for the first waiter. One more may follow for the waiters that came after it.
     expect(cluster.questions).toBeLessThanOrEqual(2);
     follower.holdApply(false);
     const answers = await Promise.all(waiting);
     expect(new Set(answers.map((answer) => answer.data?.value))).toEqual(new Set(['two']));
   });
 
-  test('lets an answer rule only on those who waited before its question left', async () => {
+  test('applies a commit index only to reads that waited before it was requested', async () => {
     follower.holdApply(true);
     let release = (): void => undefined;
     cluster.answersHeld = new Promise((resolve) => {
@@ -128,7 +128,7 @@ describe('reads of a replica', () => {
     const future = `${HISTORY}/1:${cluster.commitIndex + 1}`;
     const first = access.reads.ofCluster(QUERY, call(future));
     await expect.poll(() => cluster.questions).toBe(1);
-    // The version is committed after the question was sent, so the late answer says nothing about it.
+    // The version is committed after the poll was sent, so the late response says nothing about it.
     const version = write('late');
     expect(`${HISTORY}/${version}`).toBe(future);
     const second = access.reads.ofCluster(QUERY, call(future));
@@ -194,7 +194,7 @@ describe('reads of a replica', () => {
     }
   });
 
-  test('lets go of a wait when the client is gone, and of all when the node stops', async () => {
+  test('ends a wait when its client disconnects, and all waits when the node stops', async () => {
     follower.holdApply(true);
     const version = write('two');
     const gone = new AbortController();
@@ -279,7 +279,7 @@ describe('reads of a replica', () => {
     expect((await waiting).data?.value).toBe('one');
   });
 
-  test('takes the default of the node where nothing is said', async () => {
+  test("uses the node's default mode if the request names none", async () => {
     write('one');
     access = accessWith({ defaultConsistency: 'linearizable' });
     expect((await access.reads.ofCluster(QUERY, call(null))).mode).toBe('linearizable');
@@ -300,7 +300,7 @@ describe('reads of a replica', () => {
     expect((await failure(access.reads.ofCluster(QUERY, call('deadbeef.00000001/payments=1:1')))).code).toBe('version-of-another-cluster');
   });
 
-  test('serves nothing while the replica is not well', async () => {
+  test('serves nothing while the replica is out of service', async () => {
     follower.condition = 'quarantined';
     expect((await failure(access.reads.ofCluster(QUERY, call(null)))).code).toBe('node-not-ready');
   });

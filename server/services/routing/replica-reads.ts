@@ -117,7 +117,7 @@ export class ReplicaReads {
       if (appliedIndex < floor || !this.#reached(place, appliedIndex)) await this.#wait(place, floor, call, deadlineMs);
       const waitedMs = this.#waits.monotonicMs() - startedMs;
       const answer = await read();
-      // The state that was read may be older than the index on the board: the position that was read with it decides.
+      // The state that was read may be older than the published index: the position that was read with it decides.
       if (answer.applied.index >= floor && this.#proven(place, answer.applied)) {
         if (answer.moved === true) throw new GroupMoved(group);
         return result(group, mode, answer, waitedMs);
@@ -127,8 +127,8 @@ export class ReplicaReads {
   }
 
   /**
-   * Waits for the past that a write depends on: the leader must have committed every element before it judges the preconditions, and none
-   * may belong to another history. The order of the log does the rest.
+   * Waits for the past that a write depends on: the leader must have committed every element before it evaluates the preconditions, and
+   * none may belong to another history. The order of the log does the rest.
    */
   async beforeWrite({ group, elements }: RequestPlacement, call: Call, deadlineMs: number): Promise<void> {
     // Versions from other groups need no wait: until their entries have arrived, the group refuses every write to them.
@@ -161,7 +161,7 @@ export class ReplicaReads {
     }
   }
 
-  /** Position that this node has applied in a group. For answers that read nothing. */
+  /** Position that this node has applied in a group. For responses that read nothing. */
   position(group: string): LogPosition {
     return this.#proofs.position(group);
   }
@@ -193,7 +193,7 @@ export class ReplicaReads {
     return judgement.kind;
   }
 
-  /** Whether the position that a read saw covers every element of the place. Counts the elements whose term could not be proven. */
+  /** Whether the position that a read saw covers every element of the placement. Counts the elements whose term could not be proven. */
   #proven({ group, elements, appliedMin }: RequestPlacement, applied: LogPosition): boolean {
     this.#proofs.learn(group, applied);
     if (applied.index < appliedMin) return false;
@@ -222,8 +222,8 @@ export class ReplicaReads {
   }
 
   /**
-   * Waits until the replica has applied what the place demands. The wait ends early for a refused element, at the deadline, when the client
-   * is gone or the node stops.
+   * Waits until the replica has applied what the placement demands. The wait ends early for a refused element, at the deadline, when the
+   * client is gone or the node stops.
    */
   async #wait(place: RequestPlacement, floor: number, call: Call, deadlineMs: number): Promise<void> {
     const { group, elements } = place;
@@ -232,7 +232,7 @@ export class ReplicaReads {
     if (call.fallback !== undefined) await this.#lag.divertRead(group, index, call);
     const restMs = this.#waits.restMs(deadlineMs);
     if (restMs < WAIT_MS_MIN) {
-      // This read does not wait, but a replica that knows of its readers applies sooner, which helps the next one.
+      // This read does not wait, but a replica that knows of waiting reads applies sooner, which helps the next one.
       void this.#engine.waitApplied(group, index, { timeoutMs: 0 });
       throw this.#timedOut(place, missing, [], call);
     }
@@ -291,7 +291,7 @@ export class ReplicaReads {
   }
 }
 
-/** Why versions did not arrive in time, if the inquiries have found out. */
+/** Why versions did not arrive in time, if the pollers have found out. */
 function reasonOf(registrations: readonly Registration[]): string | null {
   for (const { waiter } of registrations) {
     const outcome = afterEvent(waiter, { type: 'deadline' });
@@ -305,7 +305,7 @@ export function maxWaitOf(call: Call): number {
   return call.consistency.maxWaitMs ?? MAX_WAIT_MS_DEFAULT;
 }
 
-/** An index as a number. Indexes beyond 2^53-1 are cut to it, which is larger than any log. */
+/** An index as a number. Indexes beyond 2^53-1 are clamped to it, which is larger than any log. */
 function safeIndex(index: bigint): number {
   return index > BigInt(Number.MAX_SAFE_INTEGER) ? Number.MAX_SAFE_INTEGER : Number(index);
 }

@@ -18,14 +18,14 @@ import {
 } from '../../shards/registry.ts';
 import { type LineageSource, LostVersions } from './lost-versions.ts';
 
-/** Shortest interval between two looks at the registry, unless `refresh` is called. */
+/** Shortest interval between two reads of the registry, unless `refresh` is called. */
 const AGE_MS_MAX = 20;
 /** Most namespaces whose partition is cached. */
 const PARTITIONS_KEPT_MAX = 10_000;
 
 /** What a token demands of one group's replica (`server/shards/projection.ts`). */
 export interface Demand {
-  /** Elements of this group, to be judged by term and index. */
+  /** Elements of this group, to be checked by term and index. */
   readonly elements: Token;
   /** Index that the replica must have applied because of versions from other groups; 0 if there are none. */
   readonly appliedMin: number;
@@ -102,14 +102,14 @@ export class ShardMap {
     return this.#snapshot.known.has(group);
   }
 
-  /** The group that keeps a namespace. */
+  /** The group that owns a namespace. */
   place(namespace: string): string {
     this.#look();
     const { registry, router } = this.#snapshot;
     return registry.epoch === 0 ? DEFAULT_GROUP : router.place(namespace, () => this.#partitionOf(namespace)).group;
   }
 
-  /** The group that keeps a namespace, with the line of the registry that decides it. */
+  /** The group that owns a namespace, with the line of the registry that decides it. */
   placement(namespace: string): RegistryPlacement & { readonly inPartition: number } {
     this.#look();
     const inPartition = this.#partitionOf(namespace);

@@ -7,7 +7,7 @@ import { assert } from '../../../lib/kernel/assert.ts';
 const BLOCK_BYTES = 128;
 const NONE = -1;
 
-/** Place of a stored text. */
+/** Location of a stored text. */
 export interface Chain {
   readonly first: number;
   /** Length of the text in UTF-8. */

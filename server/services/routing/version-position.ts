@@ -11,7 +11,7 @@ import { maxWaitOf } from './replica-reads.ts';
  * Parses the version that a precondition names. An entry that came from another group keeps the version that it had there, so the element
  * may name any group of the cluster.
  *
- * @param where place of the version in the request
+ * @param where location of the version in the request
  * @throws ServiceError `invalid-version-token` if the text is not the version of one entry, or its group is unknown to the whole cluster
  */
 export async function versionPosition(
@@ -50,7 +50,7 @@ function parsed(text: string, where: Omit<ProblemDetailError, 'detail'>): Token 
   }
 }
 
-/** A number of a token, cut to 2^53-1: no entry lies beyond it, so a larger one still names none. */
+/** A number of a token, clamped to 2^53-1: no entry lies beyond it, so a larger one still names none. */
 function safe(value: bigint): number {
   return value > BigInt(Number.MAX_SAFE_INTEGER) ? Number.MAX_SAFE_INTEGER : Number(value);
 }

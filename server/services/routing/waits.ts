@@ -53,13 +53,13 @@ export class Waits {
     return new ServiceError('too-many-waiters', `${this.#count} reads are already waiting on this node`, { retryAfterMs: 1000 });
   }
 
-  /** A signal for one wait: aborts when the client is gone or the node stops. */
+  /** A signal for one wait: aborts when the client disconnects or the node stops. */
   signal(gone: AbortSignal): LinkedSignal {
     return linkedSignal(gone, this.#stop.signal);
   }
 
   /**
-   * Throws if the client is gone or the node stops.
+   * Throws if the client has disconnected or the node stops.
    *
    * @throws ClientGone, or ServiceError `node-stopping`
    */

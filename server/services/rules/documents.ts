@@ -1,6 +1,6 @@
 /**
- * Documents: access rules, policies and webhooks. Group `default` keeps them. A change is judged here by the documents of one epoch. If the
- * epoch has changed when the command is applied, the state machine refuses it and the change is judged again.
+ * Documents: access rules, policies and webhooks. Group `default` keeps them. A change is validated here by the documents of one epoch. If
+ * the epoch has changed when the command is applied, the state machine refuses it and the change is validated again.
  */
 import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { DocumentKind, DocumentRow } from '../../state/types.ts';
@@ -65,11 +65,11 @@ export interface DocumentChange {
 
 export interface DocumentChanged {
   readonly revision: number;
-  /** Groups that did not confirm the new epoch in time. They may still accept changes that were judged by the old rules. */
+  /** Groups that did not confirm the new epoch in time. They may still accept changes that were validated by the old rules. */
   readonly pending: readonly string[];
 }
 
-/** @returns the groups that did not confirm the epoch in time; the leader of `default` keeps telling them */
+/** @returns the groups that did not confirm the epoch in time; the leader of `default` keeps notifying them */
 export async function propagateEpoch(
   { groupClient, map, sources }: Services,
   call: Call,

@@ -1,6 +1,6 @@
 /**
- * Tells groups the newest epoch of the rules, by the command `guard` in the log of each. A group then refuses commands that were judged by
- * older rules.
+ * Sends groups the newest epoch of the rules, by the command `guard` in the log of each. A group then refuses commands that were validated
+ * by older rules.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';

@@ -1,6 +1,6 @@
 /**
- * The rules by which this node judges changes: who may do what, and the policies of each path. A command that changes a namespace carries
- * the epoch of the rules that it was judged by. A group that knows a later epoch refuses the command, and it is judged again.
+ * The rules by which this node validates changes: who may do what, and the policies of each path. A command that changes a namespace
+ * carries the epoch of the rules that it was validated by. A group that knows a later epoch refuses the command, and it is validated again.
  */
 import {
   type InForce,
@@ -86,7 +86,8 @@ export class Rules {
   }
 
   /**
-   * Epoch of the rules that this node has applied: the log index in `default` of their last change. To be read before anything is judged.
+   * Epoch of the rules that this node has applied: the log index in `default` of their last change. To be read before anything is
+   * validated.
    */
   epoch(): number {
     const { commonIndex, condition } = this.#engine.view(GROUP);
@@ -126,7 +127,7 @@ export class Rules {
   /** Whether this node has applied the rules of an epoch. */
   hasReached(epoch: number): boolean {
     if (this.epoch() >= epoch) return true;
-    // The state may be ahead of the board.
+    // The state may be ahead of the view that the engine has published.
     this.#readCommon = -1;
     return this.epoch() >= epoch;
   }

@@ -24,7 +24,7 @@ import type { StreamPosition } from './stream-position.ts';
 import { Turns } from './turns.ts';
 import { NODE_CALL, UnreadableGroups, errorOf } from './unreadable-groups.ts';
 
-/** Interval at which groups without a replica on this node are asked for changes. */
+/** Interval at which groups without a replica on this node are polled for changes. */
 const REMOTE_POLL_MS = 250;
 /** Bookmarks that become due within this time are sent together. */
 const TICK_MS = 100;

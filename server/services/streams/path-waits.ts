@@ -66,7 +66,7 @@ export class PathWaits {
   /**
    * Begins a wait. A read that follows misses no change.
    *
-   * @param isOutdated asked after each change of the rules, which wakes the wait if it returns true
+   * @param isOutdated called after each change of the rules, which wakes the wait if it returns true
    * @throws ServiceError `too-many-waiters`
    */
   async begin(subjects: readonly PathSubject[], isOutdated?: () => boolean): Promise<PathWait> {

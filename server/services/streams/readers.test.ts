@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { formatToken } from '../../../lib/contract/token.ts';
 import { Readers } from './readers.ts';
 
-test('a reader is counted once, by what its furthest stream was told, and forgotten some time after it has gone', () => {
+test('a subscriber is counted once, by what its furthest stream was sent, and forgotten some time after it has disconnected', () => {
   let now = 0;
   const readers = new Readers({ monotonicMs: () => now, wallMs: () => now }, 'n');
   const first = readers.follow('shop/1', { namespace: 'shop', subtree: false });

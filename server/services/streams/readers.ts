@@ -1,4 +1,4 @@
-/** Readers that follow namespaces on this node: by their open streams and their own reports. Kept in memory, never in the log. */
+/** Subscribers that follow namespaces on this node: by their open streams and their own reports. Kept in memory, never in the log. */
 import { isWithin, ROOT_NAMESPACE } from '../../../lib/contract/hierarchy.ts';
 import { candidatesOf, pathOf, rangeWithin } from '../../../lib/contract/paths.ts';
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
@@ -8,16 +8,16 @@ import type { MonotonicMs, WallMs } from '../../clock/clock.ts';
 import type { Sources } from '../settings.ts';
 import { topicsOfFilter, topicsOfNamespace } from './audiences.ts';
 
-/** How long a reader stays in the list after its stream has ended, so that a rolling update does not look like a fault. */
+/** How long a subscriber stays in the list after its stream has ended, so that a rolling update does not look like a failure. */
 const GONE_MS = 30_000;
-/** Most readers in the list. Beyond that, those that have been gone longest are dropped early. */
+/** Most subscribers in the list. Beyond that, those that have been disconnected longest are dropped early. */
 const ROWS_MAX = 20_000;
-/** Most confirmations kept per reader: its first ones and its latest. They date the revision that it runs. */
+/** Most confirmations kept per subscriber: its first ones and its latest. They date the revision that it runs. */
 const REPORTS_MAX = 16;
 /** Most characters of key patterns kept per list. A longer list counts as all keys. */
 const PATTERN_CHARS_MAX = 4096;
 
-/** A namespace, alone or with those below it; null for all that the reader may read. */
+/** A namespace, alone or with those below it; null for all that the subscriber may read. */
 interface Scope {
   readonly namespace: string | null;
   readonly subtree: boolean;
@@ -31,29 +31,29 @@ export interface PathSubject {
   readonly isPrefix: boolean;
 }
 
-/** A version that a reader has confirmed, and the wall time at which it first did. */
+/** A version that a subscriber has confirmed, and the wall time at which it first did. */
 export interface Confirmation {
   readonly state: Token;
   readonly atMs: number;
 }
 
-/** One reader and what it follows. */
+/** One subscriber and what it follows. */
 interface Row {
   readonly id: string;
   readonly name: string;
   readonly follows: Scope | PathSubject;
   open: number;
-  /** Open streams whose tokens `told` may not contain yet. */
+  /** Open streams, whose tokens may be newer than the version recorded as sent. */
   streams: Set<Following> | null;
   told: Token;
   has: Token;
   reports: Confirmation[];
   reportedAtMs: number | null;
-  /** Patterns of the keys that the reader uses; null for all. */
+  /** Patterns of the keys that the subscriber uses; null for all. */
   keys: readonly string[] | null;
-  /** Keys that the reader still uses at an older version. */
+  /** Keys that the subscriber still uses at an older version. */
   pinned: { readonly state: Token; readonly keys: readonly string[] | null } | null;
-  /** Last answer to a blocking query: its index, and the state that it was read from; null if there was none. */
+  /** Last response to a blocking query: its index, and the state that it was read from; null if there was none. */
   answered: { readonly index: number; readonly state: Token } | null;
   /** Whether a read was refused for lack of the reveal permission since the last stream began. */
   isRefused: boolean;
@@ -70,11 +70,11 @@ export interface Following {
   end(): void;
 }
 
-/** Functions with which a running blocking query reports on its reader. */
+/** Functions with which a running blocking query reports on its subscriber. */
 export interface Polling {
-  /** Records that the reader has everything in this state. */
+  /** Records that the subscriber has everything in this state. */
   has(state: Token): void;
-  /** Records that an answer is sent. The reader's next query will contain `index` if the answer arrives. */
+  /** Records that a response is sent. The subscriber's next query will contain `index` if the response arrives. */
   told(index: number, state: Token): void;
   end(): void;
 }
@@ -159,7 +159,7 @@ export class Readers {
     return stream;
   }
 
-  /** Records that a reader may not read a restricted key of a namespace. */
+  /** Records that a subscriber may not read a restricted key of a namespace. */
   refuse(name: string, namespace: string): void {
     const row = this.#row(name, { namespace, subtree: false, prefix: '' });
     if (row.isRefused || row.open > 0) return;
@@ -168,7 +168,7 @@ export class Readers {
   }
 
   /**
-   * Records that a reader uses a namespace as it was at a version. With `0:0`, it has started and confirms nothing yet.
+   * Records that a subscriber uses a namespace as it was at a version. With `0:0`, it has started and confirms nothing yet.
    *
    * @throws TokenError if the text is no version
    */
@@ -187,7 +187,7 @@ export class Readers {
   /**
    * Records that a blocking query has begun.
    *
-   * @param index index in the query. If the last answer had the same index, the reader has received it
+   * @param index index in the query. If the last response had the same index, the subscriber has received it
    */
   poll(name: string, { path, isPrefix }: PathSubject, index: number): Polling {
     const row = this.#open(name, { path, isPrefix });
@@ -202,12 +202,15 @@ export class Readers {
     };
   }
 
-  /** Readers that follow a namespace, or one entry of it, each once. */
+  /** Subscribers that follow a namespace, or one entry of it, each once. */
   of(namespace: string, key: string | null = null): readonly KnownReader[] {
     return mergeReaders(this.#rowsOf(namespace, key).map((row) => readerOf(row, key)));
   }
 
-  /** The connected readers of a namespace: the consumer of each stream that follows it as a source, and the names of those that do not resolve. */
+  /**
+   * The connected subscribers of a namespace: the consumer of each stream that follows it as a source, and the names of those that do not
+   * resolve.
+   */
   layering(namespace: string): { readonly inheriting: readonly string[]; readonly ownOnly: readonly string[] } {
     const rows = this.#rowsOf(namespace, null).filter(({ open }) => open > 0);
     const consumersOf = ({ streams }: Row): readonly (string | undefined)[] =>
@@ -340,7 +343,7 @@ function readerOf(row: Row, key: string | null): KnownReader {
   };
 }
 
-/** Whether a reader follows an entry or, if `key` is null, anything in a namespace. */
+/** Whether a subscriber follows an entry or, if `key` is null, anything in a namespace. */
 function concerns(follows: Row['follows'], namespace: string, key: string | null): boolean {
   if ('path' in follows) {
     const { path, isPrefix } = follows;
@@ -373,7 +376,7 @@ function mergeReader(a: KnownReader, b: KnownReader): KnownReader {
   return { name, told: merge(a.told, b.told), has: merge(a.has, b.has), reports, reportedAtMs, connected, pollers, unaffected, lockedOut };
 }
 
-/** Merges readers of the same name, on whatever nodes and streams they are. */
+/** Merges subscribers of the same name, on whatever nodes and streams they are. */
 export function mergeReaders(readers: readonly KnownReader[]): readonly KnownReader[] {
   const byName = new Map<string, KnownReader>();
   for (const reader of readers) {

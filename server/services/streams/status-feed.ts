@@ -50,7 +50,7 @@ export class StatusFeed {
       this.#last = { text, atMs: nowMs };
       for (const listener of this.#listeners) listener(status);
     } catch {
-      // A stopping node no longer answers questions, and its streams end with it.
+      // A stopping node no longer reports its status, and its streams end with it.
     } finally {
       this.#asking = false;
     }

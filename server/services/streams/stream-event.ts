@@ -27,7 +27,7 @@ export function framesOf(...events: readonly StreamEvent[]): Frames {
 
 /** The connection of one stream. */
 export interface EventSink {
-  /** Whether the client is gone or has stalled, the node stops, or `close` was called. */
+  /** Whether the client has disconnected or stalled, the node stops, or `close` was called. */
   readonly isClosed: boolean;
   /** Whether the client has yet to take what was written. More should not be written until it has. */
   readonly isBusy: boolean;

@@ -20,8 +20,8 @@ const PAGE = { rowsMax: 200, bytesMax: 256 * 1024 } as const;
 const RETRY_MS = 100;
 
 /**
- * The offers of an instance, which are ordered with the changes. They are asked for whenever the stream catches up, which `Subscription.wake`
- * causes. A rollback is sent at its place among the changes instead, so that no token includes it while the client keeps the candidate.
+ * The offers of an instance, which are ordered with the changes. They are fetched whenever the stream catches up, which `Subscription.wake`
+ * causes. A rollback is sent at its position among the changes instead, so that no token includes it while the client keeps the candidate.
  */
 export interface OrderedEvents {
   readonly mayHaveCandidate: boolean;
@@ -128,7 +128,7 @@ export class Subscription implements Member {
     }
   }
 
-  /** Has the stream ask its `OrderedEvents` again. */
+  /** Has the stream query its `OrderedEvents` again. */
   wake(): void {
     this.#isWoken = true;
     this.#services.dispatcher.wake(this);

@@ -36,7 +36,7 @@ export class JobPool {
   }
 
   /**
-   * @param isWanted asked when it is the job's turn
+   * @param isWanted called when it is the job's turn
    * @returns `exceeded` if the job ran out of time or memory; `dropped` if it was no longer wanted, or the pool was closed
    */
   async run<J extends Job>(

@@ -5,7 +5,7 @@ function meet(guess: TypeGuess, namespace: string, texts: number): void {
   for (let i = 0; i < texts; i += 1) guess.met(namespace, 'text');
 }
 
-test('a text is taken for granted only where nothing else was met for long', () => {
+test('text is guessed only after a long run of texts', () => {
   const guess = new TypeGuess();
   meet(guess, 'a', 199);
   expect(guess.isText('a')).toBe(false);
@@ -17,7 +17,7 @@ test('a text is taken for granted only where nothing else was met for long', () 
   expect(guess.isText('a')).toBe(false);
 });
 
-test('the namespaces written last are remembered, and no more than so many', () => {
+test('only the most recently written namespaces are remembered', () => {
   const guess = new TypeGuess();
   meet(guess, 'kept', 200);
   meet(guess, 'forgotten', 200);

@@ -1,7 +1,7 @@
 /**
- * Saves puts without a type from reading their entry. Such a put is judged for the type that its entry has. If the last puts in a namespace
- * all met texts or new entries, the next one nearly always does too, so `text` is guessed. A wrong guess does no harm: the state machine
- * refuses a value that was not judged for the type of its entry, and the put is judged again.
+ * Saves puts without a type from reading their entry. Such a put is validated for the type that its entry has. If the last puts in a
+ * namespace all found texts or new entries, the next one nearly always does too, so `text` is guessed. A wrong guess does no harm: the
+ * state machine refuses a value that was not validated for the type of its entry, and the put is validated again.
  */
 import type { EntryType } from '../../../lib/contract/model.ts';
 
@@ -10,14 +10,14 @@ const TEXTS_MIN = 200;
 const NAMESPACES_MAX = 1000;
 
 export class TypeGuess {
-  /** Number of texts in a row that puts have met, by namespace. The least recently used namespace comes first. */
+  /** Number of texts in a row that puts have found, by namespace. The least recently used namespace comes first. */
   readonly #texts = new Map<string, number>();
 
   isText(namespace: string): boolean {
     return (this.#texts.get(namespace) ?? 0) >= TEXTS_MIN;
   }
 
-  /** Records the type of an entry that a put has met. */
+  /** Records the type of an entry that a put has found. */
   met(namespace: string, type: EntryType): void {
     const texts = this.#texts.get(namespace) ?? 0;
     this.#texts.delete(namespace);

@@ -33,7 +33,7 @@ afterEach(async () => {
   await Promise.all(open.splice(0).map((validator) => validator.close()));
 });
 
-test('judges large values on another thread, in any order of asking', async () => {
+test('validates large values on another thread, in any order of requests', async () => {
   const validator = started();
   const large = `[${'1,'.repeat(50_000)}1]`;
   const faults = await Promise.all([
@@ -45,7 +45,7 @@ test('judges large values on another thread, in any order of asking', async () =
   expect(faults.map((fault) => fault?.offset ?? null)).toEqual([null, large.length, null, 2]);
 });
 
-test('answers what is under way when it is closed', async () => {
+test('completes pending validations when it is closed', async () => {
   const validator = started();
   const large = `[${'1,'.repeat(50_000)}1`;
   const asked = validator.judge('json', large);

@@ -9,7 +9,7 @@ import { JobPool, type ValueThread } from './job-pool.ts';
 
 export type { ValueThread };
 
-/** Longest value of each type that is judged on the calling thread. JSON parses at some 100 MB/s, YAML a hundred times slower. */
+/** Longest value of each type that is validated on the calling thread. JSON parses at some 100 MB/s, YAML a hundred times slower. */
 const INLINE_CHARS_MAX: Readonly<Record<EntryType, number>> = {
   text: Infinity,
   number: Infinity,
@@ -40,7 +40,7 @@ export class ValueValidator {
     this.#schemas = new JobPool(thread, { threads: 4, heapMiB: 256, jobMs: 20_000 });
   }
 
-  /** Returns the fault of a value, or null if it is valid for its type. */
+  /** Returns the validation error of a value, or null if it is valid for its type. */
   async judge(type: EntryType, value: string): Promise<ValueFault | null> {
     if (value.length <= INLINE_CHARS_MAX[type]) return valueFault(type, value);
     const result = await this.#types.run('', { kind: 'type', type, value });

@@ -17,7 +17,7 @@ export interface Subject {
 
 const CURRENT_WAIT_MS = 1_000;
 
-/** The problem for a refusal. A version conflict comes with the entry as it was when the command was judged. */
+/** The problem for a refusal. A version conflict comes with the entry as it was when the command was applied. */
 export async function refusalOf(
   services: Services,
   call: WriteCall,

@@ -1,4 +1,4 @@
-/** Proposes commands and reports their fate. */
+/** Proposes commands and reports their outcome. */
 import { hash } from 'node:crypto';
 import { must, unreachable } from '../../../lib/kernel/assert.ts';
 import { type ClockValue, compareClock, formatClock } from '../../clock/hlc.ts';
@@ -43,9 +43,9 @@ export function writeDeadline(services: Services, call: WriteCall): number {
 }
 
 /**
- * Proposes a command on behalf of a caller and returns the state machine's answer.
+ * Proposes a command on behalf of a caller and returns the state machine's result.
  *
- * @throws ServiceError if there is no answer, with what is known of the command's fate
+ * @throws ServiceError if there is no result, with what is known of the command's outcome
  */
 export async function writeCommand(
   services: Services,
@@ -86,7 +86,7 @@ export async function writeCommand(
     if (outcome.kind !== 'applied') throw lostFate(outcome, key);
     const written = writtenOf(group, checkReplay(services, idempotency, outcome.applied), after, deadlineMs);
     const { data } = written;
-    // The rules have changed since the command was judged. Whoever changes the rules themselves judges anew in their own loop.
+    // The rules have changed since the command was validated. A change of the rules themselves is retried by `changeDocument`.
     if (data.kind === 'refused' && data.code === 'rules-changed' && body.type !== 'put-document') {
       await lag.forwardIfBehind(call, data.epoch);
       await rules.reach(data.epoch, { deadlineMs, gone: call.gone() });
@@ -94,7 +94,7 @@ export async function writeCommand(
       if (data.epoch <= epoch) await waits.pause(AGAIN_MS, deadlineMs, call.gone());
       continue;
     }
-    // The group does not keep the namespace and has done nothing: the same command goes to the group that keeps it next.
+    // The group does not own the namespace and has done nothing: the same command goes to its next owner.
     if (namespace !== null && data.kind === 'moved') {
       await places.hold(namespace, { group }, call, deadlineMs);
       continue;
@@ -106,7 +106,7 @@ export async function writeCommand(
   }
 }
 
-/** Finds the place of a write. A null namespace means data of the whole cluster. */
+/** Finds the placement of a write. A null namespace means data of the whole cluster. */
 export async function placeOfWrite(
   { places }: Pick<Services, 'places'>,
   namespace: string | null,

@@ -1,4 +1,4 @@
-/** Applies one command: looks up the record of an idempotent request, runs the command, and stores the answer. */
+/** Applies one command: looks up the record of an idempotent request, runs the command, and stores the result. */
 import { REVIEW_LEVEL, SUBJECTS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { COMMANDS } from '../commands/table.ts';
@@ -20,14 +20,14 @@ function applyBody<T extends CommandBody['type']>(context: ApplyContext, type: T
   return COMMANDS[type].apply(context, body);
 }
 
-/** Namespace that a command is about, if only the group that keeps it may run the command; null for all other commands. */
+/** Namespace that a command is about, if only the group that owns it may run the command; null for all other commands. */
 function subjectOf(body: CommandBody): string | null {
   return COMMANDS[body.type].scope === 'namespace' && 'namespace' in body ? body.namespace : null;
 }
 
 /**
- * Whether a result is an answer to be stored. `type-changed` and `rules-changed` are not: the proposer judges the command again and
- * proposes it anew.
+ * Whether a result is final, and is stored for retries. `type-changed` and `rules-changed` are not: the proposer validates and proposes the
+ * command again.
  */
 function isAnswer(result: CommandResult): boolean {
   return !(result.kind === 'refused' && (result.code === 'type-changed' || result.code === 'rules-changed'));
@@ -39,7 +39,7 @@ export function applyCommand(context: ApplyContext, command: Command): Outcome {
   const namespace = subjectOf(command.body);
   // A new leader that has not applied an activation yet can append a write that is not encrypted with the active key.
   if (namespace !== null && epoch < context.encryption.epoch) context.scrubUnlessRewriting();
-  // The check comes first, even before the stored answer to a repeated request, which the namespace's present group has as well.
+  // The check comes first, even before the stored result of a repeated request, which the namespace's present group has as well.
   if (namespace !== null && !context.keeps(namespace)) return { result: { kind: 'moved' }, replayed: false, resultPosition: position };
   if (idempotency !== null) {
     const first = statements.recorded.get({ scope: idempotency.scope });

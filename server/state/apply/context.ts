@@ -1,4 +1,4 @@
-/** Context for applying one entry: position, time, actor, statements, and the namespaces that the group keeps. */
+/** Context for applying one entry: position, time, actor, statements, and the namespaces that the group owns. */
 import { getTableColumns, getTableName } from 'drizzle-orm';
 import type { SQLiteTable } from 'drizzle-orm/sqlite-core';
 import type { AuditAction, LogPosition } from '../../../lib/contract/model.ts';
@@ -50,8 +50,8 @@ export const SYSTEM_ACTOR: Actor = { keyId: '', name: 'system' };
 const NO_STAMP: Stamp = { ms: 0, counter: 0, node: 'none' };
 
 /**
- * Most entries that the deletion of a namespace ends in one step, because other writes wait for it. The number is part of level 3: replicas
- * must agree on it.
+ * Most entries that the deletion of a namespace deletes in one step, because other writes wait for it. The number is part of level 3:
+ * replicas must agree on it.
  */
 const ENDED_AT_ONCE_MAX = 500;
 
@@ -83,7 +83,7 @@ export class ApplyContext {
   #encryption: EncryptionState;
   #rollingOut: ReadonlySet<string> | null = null;
 
-  /** Most entries that the deletion of a namespace ends in one step. */
+  /** Most entries that the deletion of a namespace deletes in one step. */
   readonly endedAtOnceMax: number;
 
   constructor(group: string, statements: Statements, progress: Progress, endedAtOnceMax = ENDED_AT_ONCE_MAX) {
@@ -102,7 +102,7 @@ export class ApplyContext {
     this.#sealed = true;
   }
 
-  /** The namespaces that the group keeps. */
+  /** The namespaces that the group owns. */
   get ownership(): Ownership {
     return this.#ownership;
   }
@@ -162,7 +162,7 @@ export class ApplyContext {
   }
 
   /**
-   * Turns to the next entry. If the entry has no stamp (a configuration change) or a lower one (which no correct leader sets), the greatest
+   * Begins the next entry. If the entry has no stamp (a configuration change) or a lower one (which no correct leader sets), the greatest
    * stamp so far counts. So the order by stamp and index is always the order of the log.
    */
   turnTo(position: LogPosition, stamp: Stamp | null, actor: Actor, requestId: string): void {
@@ -177,7 +177,7 @@ export class ApplyContext {
     this.#change = null;
   }
 
-  /** Whether the state numbers its changes, as it does from level 3 on. After that, no program takes part that would not. */
+  /** Whether the state numbers its changes, as it does from level 3 on. By then, every node runs a release that does so. */
   get isNumbered(): boolean {
     return this.progress.level >= PEOPLE_LEVEL;
   }

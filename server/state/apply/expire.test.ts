@@ -53,7 +53,7 @@ describe('retention of revisions', () => {
     expect(h.run(write('a', [put('k', 'x')])).result).toMatchObject({ changes: [{ entry: { revision: 4 } }] });
   });
 
-  test('goes in bounded steps and says when there is more', () => {
+  test('runs in bounded steps and reports when there is more', () => {
     const h = new Harness();
     writeTimes(h, 'k', 8);
     const step = () => h.run({ ...EXPIRE_NOTHING, revisionsPerKey: 1, rowsMax: 3 }).result;
@@ -65,7 +65,7 @@ describe('retention of revisions', () => {
     expect(keptRevisions(h, 'k')).toEqual([8]);
   });
 
-  test('by age ends in bounded steps where steps by bulk end', () => {
+  test('by age gives the same result in small steps as in bulk', () => {
     const bulk = new Harness();
     const stepped = new Harness();
     for (const h of [bulk, stepped]) for (let i = 0; i < 30; i++) h.run(write('a', [put(`k${i % 7}`, `${i}`)]));
@@ -77,7 +77,7 @@ describe('retention of revisions', () => {
 });
 
 describe('retention of audit events', () => {
-  test('drops events by time and then says how far back they reach', () => {
+  test('drops events by time and then reports how far back they reach', () => {
     const h = new Harness();
     writeTimes(h, 'k', 4);
     expect(h.ask('audit', ALL_AUDIT).oldestKeptMs).toBeNull();
@@ -92,7 +92,7 @@ describe('retention of audit events', () => {
     expect(oldestKeptMs).toBe(START_MS + 3);
   });
 
-  test('is no event itself when there was nothing to drop', () => {
+  test('writes no event when there was nothing to drop', () => {
     const h = new Harness();
     writeTimes(h, 'k', 1);
     const events = h.auditActions().length;
@@ -123,7 +123,7 @@ describe('retention of request records', () => {
 });
 
 describe('after retention', () => {
-  test('a watch from before what is gone is told so, and from after it goes on', () => {
+  test('a watch from expired history is reported as such, and one from a later index continues', () => {
     const h = new Harness();
     writeTimes(h, 'k', 5);
     h.run({ ...EXPIRE_NOTHING, revisionsPerKey: 2 });

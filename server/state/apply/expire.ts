@@ -1,5 +1,5 @@
 /**
- * Expires old rows. This goes through the log, so that replicas agree on what is gone.
+ * Expires old rows. This goes through the log, so that replicas agree on what is deleted.
  *
  * - A revision expires if its key has more than `revisionsPerKey` newer ones, or if it was *superseded* before `revisionsBeforeMs`. Its age
  *   counts from the moment at which its value was replaced. Otherwise the first change of an old value would at once remove the value that

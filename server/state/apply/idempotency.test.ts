@@ -4,7 +4,7 @@ import { Harness, del, put, write } from '../testing/harness.ts';
 const KEYED = { idempotency: { scope: 'scope-1', request: 'request-1' } };
 
 describe('an idempotent request', () => {
-  test('gets its first answer and position again, through any node, and changes nothing', () => {
+  test('gets its first result and position again, through any node, and changes nothing', () => {
     const h = new Harness();
     const first = h.run(write('a', [put('k', '1')]), KEYED);
     h.run(write('a', [put('k', '2')]));
@@ -39,7 +39,7 @@ describe('an idempotent request', () => {
     expect(h.value('a', 'k')).toBe('1');
   });
 
-  test('is not settled by type-changed, which only asks the proposer to judge again', () => {
+  test('is not settled by type-changed, which only makes the proposer validate again', () => {
     const h = new Harness();
     h.run(write('a', [put('k', '1', { type: 'number' })]));
     expect(h.outcome(write('a', [put('k', '2', { validFor: ['text'] })]), KEYED)).toBe('type-changed');

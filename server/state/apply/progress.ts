@@ -2,7 +2,10 @@
 import type { meta } from '../schema.ts';
 import type { Stamp } from '../types.ts';
 
-/** The row of `meta` in memory. It is read when the state is opened, and written at the end of each `apply`. */
+/**
+ * The row of `meta` in memory. It is read when the state is opened, and written at the end of each `apply`. Fields are named after the
+ * columns, so `guard` is the rules epoch.
+ */
 export interface Progress {
   appliedTerm: number;
   appliedIndex: number;

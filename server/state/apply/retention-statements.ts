@@ -1,4 +1,4 @@
-/** Statements for what is kept of histories, of the audit and of recorded answers, and for how long. */
+/** Statements for the retention of revisions, audit events and idempotency records. */
 import { and, asc, desc, eq, gt, lt, lte, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { audit, idempotency } from '../schema.ts';

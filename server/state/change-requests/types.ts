@@ -45,7 +45,7 @@ function note<const Kind extends StepKind>(kind: Kind) {
   return object({ kind: oneOf([kind]), text });
 }
 
-/** Place of a request in a change that is too large for one. `follows` is the number of the request with the part before. */
+/** Position of a request in a change that is too large for one. `follows` is the number of the request with the part before. */
 const PART = object({ index: count, count, follows: nullable(count) });
 export type Part = Infer<typeof PART>;
 
@@ -219,7 +219,7 @@ export interface StepRow {
   readonly text: string;
 }
 
-/** Place of a request in lists, which are in descending order of it. */
+/** Lists of requests are in descending order of this key. */
 export type RequestPlace = readonly [createdMs: number, namespace: string, number: number];
 
 export interface RequestQueries {

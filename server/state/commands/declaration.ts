@@ -7,8 +7,8 @@ export interface CommandDeclaration<Body> {
   /** Lowest command level that has the command. */
   readonly level: number;
   /**
-   * `namespace`: only the group that keeps `body.namespace` applies the command, and only if it was validated under the current epoch of
-   * the rules. A command with a namespace cannot opt out of that.
+   * `namespace`: only the group that owns `body.namespace` applies the command, and only if it was validated under the current epoch of the
+   * rules. A command with a namespace cannot opt out of that.
    */
   readonly scope: Body extends { readonly namespace: string } ? 'namespace' : 'group';
   /** The fields after `type`, in their stored order. */

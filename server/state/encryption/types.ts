@@ -10,7 +10,7 @@ export type RewriteCursor = Infer<typeof cursor>;
 export const REWRITE_START: RewriteCursor = { table: VALUE_TABLES[0], after: 0 };
 
 export interface EncryptionState {
-  /** Whether the group may hold envelopes. It can receive one before it is told the key. */
+  /** Whether the group may hold envelopes. It can receive one before it is notified of the key. */
   readonly hasEnvelopes: boolean;
   /** The active key. That of `default` counts for the cluster. */
   readonly keyId: string | null;
@@ -42,7 +42,7 @@ export const UNENCRYPTED: EncryptionState = {
 export const ENCRYPTION_FIELDS = {
   /** Activates a key for the cluster, in `default`. */
   'activate-key': { keyId: text },
-  /** Tells another group of an activation. */
+  /** Notifies another group of an activation. */
   'begin-rewrite': { keyId: text, epoch: count },
   /** Has no effect unless `epoch` and `from` are the group's. `to` is null at the end. */
   reencrypt: { epoch: count, from: cursor, to: nullable(cursor), rows: list(object({ id: count, envelope: bytes })) },

@@ -1,14 +1,14 @@
 /** Queries that compare namespaces, or read them at an earlier time. They are part of the contract in `../types.ts`. */
 import type { EntryState, RevisionRow } from './types.ts';
 
-/** An entry with a hash of its value, so that equal values have equal prints. */
+/** An entry with a hash of its value, so that equal values have equal fingerprints. */
 export interface PrintRow extends EntryState {
   /** Null if the caller may not reveal the value. */
   readonly print: string | null;
   /** Whether the value is left out because it is restricted. */
   readonly restricted?: boolean | undefined;
   readonly description?: string | undefined;
-  /** Length of the value in characters of JavaScript. */
+  /** Length of the value in UTF-16 code units. */
   readonly length: number;
   /** Start of the value, if the query asks for it. */
   readonly preview?: string | undefined;

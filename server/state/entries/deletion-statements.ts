@@ -1,4 +1,4 @@
-/** Statements for deleting the entries of namespaces, at once or in portions. */
+/** Statements for deleting the entries of namespaces, at once or in batches. */
 import { type SQL, and, asc, eq, gt, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { deletions, entries, revisions } from './schema.ts';

@@ -1,6 +1,6 @@
 /**
- * Unfinished deletions of large namespaces, whose entries get their own deletions one portion at a time. Readers and writers already see
- * all of them as deleted. An entry belongs to the deletion if its last change came before it, by the numbers of changes.
+ * Unfinished deletions of large namespaces, whose entries get their own deletions one batch at a time. Readers and writers already see all
+ * of them as deleted. An entry belongs to the deletion if its last change came before it, by the numbers of changes.
  */
 import type { deletions } from './schema.ts';
 

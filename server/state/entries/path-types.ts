@@ -2,7 +2,7 @@
 import type { EntryRow } from './types.ts';
 import type { Scope } from '../identity/key-types.ts';
 
-/** One question: for the first of several entries that exists, or for all entries whose path begins with a text. */
+/** One lookup: for the first of several entries that exists, or for all entries whose path begins with a text. */
 export type PathAsk =
   | { readonly names: readonly { readonly namespace: string; readonly key: string }[] }
   | { readonly prefix: string; readonly values: boolean };
@@ -15,12 +15,12 @@ export interface PathRow extends EntryRow {
 export interface PathAnswer {
   /** Rows in the order of namespace and key. */
   readonly rows: readonly PathRow[];
-  /** Greatest number of a change within the question, deletions included, for each namespace that has one. */
+  /** Greatest number of a change within the lookup, deletions included, for each namespace that has one. */
   readonly indexes: readonly { readonly namespace: string; readonly index: number }[];
 }
 
 export interface PathQueries {
-  /** Answers all questions from one state, or none if the entries have more than `bytesMax`. */
+  /** Runs all lookups on one state. Returns no results if the entries exceed `bytesMax`. */
   paths: {
     readonly q: { readonly asks: readonly PathAsk[]; readonly scope: Scope; readonly bytesMax: number };
     readonly a: { readonly answers: readonly PathAnswer[]; readonly isTooLarge: boolean };

@@ -56,7 +56,7 @@ export const entries = sqliteTable(
     key: text('key').notNull(),
     /** Newest revision, which may be a deletion. */
     revision: integer('revision').notNull(),
-    /** Oldest revision that has not expired. The kept revisions are `[oldestRevision, revision]` without a gap. */
+    /** Oldest revision that has not expired. The retained revisions are `[oldestRevision, revision]` without a gap. */
     oldestRevision: integer('oldest_revision').notNull(),
     /** `revisions.id` of the newest revision. */
     revisionId: integer('revision_id').notNull(),
@@ -82,7 +82,7 @@ export const entries = sqliteTable(
   ],
 );
 
-/** Every kept revision of every key. `id` rises with each revision ever written, in the order of the log, and is never used twice. */
+/** Every retained revision of every key. `id` rises with each revision ever written, in the order of the log, and is never used twice. */
 export const revisions = sqliteTable(
   'revisions',
   {

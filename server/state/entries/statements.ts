@@ -44,7 +44,7 @@ export function entryStatements({ sqlite, db }: Connection) {
           })
           .where(eq(entries.id, p('id'))),
       ),
-    /** Apart from `updateHead`, because assigning `deleted` rewrites a page of `entries_live` even if the value stays. */
+    /** Separate from `updateHead`, because assigning `deleted` rewrites a page of `entries_live` even if the value stays. */
     markHead: () =>
       new DirectChange(
         sqlite,

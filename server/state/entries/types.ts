@@ -112,7 +112,7 @@ export type EntryResult =
 
 export interface EntryRow extends EntryState {
   readonly namespace: string;
-  /** Value of the entry. Absent if the query said `values: false`. */
+  /** Value of the entry. Absent if the query has `values: false`. */
   readonly value?: string | undefined;
   /** Whether the value is left out because it is restricted. */
   readonly restricted?: boolean | undefined;
@@ -201,7 +201,7 @@ export interface EntryQueries {
       readonly search: string;
       readonly inKey: boolean;
       readonly inValue: boolean;
-      /** Number of groups that are asked together. In encrypted values they share the work of one call. */
+      /** Number of groups that are queried together. In encrypted values they share the work of one call. */
       readonly groups?: number | undefined;
       /** Values that never match. */
       readonly restrictions?: readonly Restriction[] | undefined;

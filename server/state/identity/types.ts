@@ -11,8 +11,8 @@ export type DocumentKind = (typeof DOCUMENT_KINDS)[number];
 /** Commands for `default` only, except for `guard`. */
 export type PeopleCommandBody =
   /**
-   * Writes the next revision of a document. Refused as `rules-changed` if the epoch has changed since the proposer judged the change,
-   * because documents are judged together.
+   * Writes the next revision of a document. Refused as `rules-changed` if the epoch has changed since the proposer validated the change,
+   * because documents are validated together.
    */
   | {
       readonly type: 'put-document';
@@ -51,11 +51,11 @@ export type PeopleCommandBody =
       readonly byKey: readonly { readonly id: string; readonly name: string; readonly times: number }[];
       readonly refused: readonly { readonly reason: string; readonly times: number }[];
     }
-  /** Tells any group the epoch of the rules. It then refuses commands that were judged by an older one. */
+  /** Notifies any group of the rules epoch. It then refuses commands that were validated under an older one. */
   | { readonly type: 'guard'; readonly epoch: number; readonly restricts?: boolean | undefined };
 
 export type PeopleResult =
-  /** The document after the command. The change holds everywhere once every group was told `epoch`. */
+  /** The document after the command. The change holds everywhere once every group was notified of `epoch`. */
   | { readonly kind: 'document'; readonly revision: number; readonly epoch: number }
   /** `epoch` is set if the command began a new epoch of the rules. */
   | { readonly kind: 'person'; readonly person: Omit<PersonRow, 'claims'>; readonly epoch?: number };
@@ -90,7 +90,7 @@ export interface PersonRow {
 
 /** Queries on `default`, except for `guard`. */
 export interface PeopleQueries {
-  /** Greatest epoch that the group was told. In `default` it is the epoch itself. */
+  /** Greatest rules epoch that the group has received. In `default` it is the current one. */
   guard: { readonly q: object; readonly a: number };
   /** Newest revisions of all documents of a kind in the order of their names, without deleted ones, and their epoch. */
   documents: { readonly q: { readonly kind: DocumentKind }; readonly a: { readonly epoch: number; readonly rows: readonly DocumentRow[] } };

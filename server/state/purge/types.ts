@@ -22,7 +22,7 @@ export const PURGE_FIELDS = {
   /** Records a purge in `default`. Its id is the index of this command. */
   'begin-purge': { target, message: text },
   /**
-   * Erases the target's values and these rows in one group, whether it keeps the namespace or not. `isLast` completes the purge there, and
+   * Erases the target's values and these rows in one group, whether it owns the namespace or not. `isLast` completes the purge there, and
    * later commands of it have no effect. All purges before `oldestId` are finished.
    */
   'purge-values': { id: count, oldestId: count, isLast: flag, target, rows: list(row) },

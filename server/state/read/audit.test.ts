@@ -31,7 +31,7 @@ function sample(): Harness {
 }
 
 describe('audit', () => {
-  test('tells everything about an event', () => {
+  test('returns every field of an event', () => {
     const h = new Harness();
     h.run(write('a', [put('k', 'v')], { message: 'why' }), { requestId: 'req-1' });
     expect(h.ask('audit', { ...ALL_AUDIT, action: 'config.created' }).rows).toEqual([
@@ -110,7 +110,7 @@ describe('audit', () => {
     expect(events(h, { scope: [] })).toEqual([]);
   });
 
-  test('takes times as half-open, and an index to look as of', () => {
+  test('takes times as half-open, and reads as of an index', () => {
     const h = sample();
     expect(events(h, { fromMs: START_MS + 2, toMs: START_MS + 3 })).toEqual(['2:1 config.created', '2:0 namespace.created']);
     expect(events(h, { fromMs: START_MS + 4 })).toEqual(['4:1 config.created', '4:0 namespace.created']);
@@ -130,7 +130,7 @@ describe('audit', () => {
     expect(events(h, { before: { hlc, index: 900, ordinal: 0 }, rowsMax: 1 })).toEqual(['3:1 config.created']);
   });
 
-  test('looks at a bounded number of events, and goes on from there', () => {
+  test('scans a bounded number of events, and continues from there', () => {
     const h = new Harness();
     h.run(write('a', [put('rare', '1')]));
     const commands = Math.ceil((AUDIT_SCAN_ROWS * 1.5) / 100);

@@ -27,7 +27,7 @@ const p = sql.placeholder;
 export const AUDIT_SCAN_ROWS = 10_000;
 /** Number of rows that are read at a time when a text is searched for. */
 const SEARCH_ROWS = 500;
-/** Number of events that the index is asked for at a time. Nearly all of them match, except those that the caller may not see. */
+/** Number of events that are read from the index at a time. Nearly all of them match, except those that the caller may not see. */
 const NAMED_ROWS = 500;
 const NAMED_PAGES_MAX = 100;
 
@@ -198,7 +198,7 @@ export function prepareAudit(
       named ??
       (query.search === null ? statements.page.all({ ...bounds, below, rows: rowsMax + 1 }) : searched(query.search, bounds, below));
 
-    /** Events that the index finds, after those that it has not seen yet; null if it cannot help with this question. */
+    /** Events that the index finds, after those that it has not seen yet; null if it cannot help with this query. */
     function namedBy(index: DisposableIndex, rest: typeof bounds): readonly AuditRecord[] | null {
       const { seenEvent } = index;
       if (scanEnd !== undefined && scanEnd.id > seenEvent) return null;

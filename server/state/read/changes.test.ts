@@ -52,7 +52,7 @@ describe('changes', () => {
     expect(ok(h, { afterIndex: 3 })).toEqual({ kind: 'ok', commands: [], upTo: { term: 2, index: 3 }, more: false });
   });
 
-  test('tell the value that was written then, not the one of now', () => {
+  test('carry the value that was written then, not the current one', () => {
     const h = new Harness();
     h.run(write('a', [put('k', 'old')]));
     h.run(write('a', [put('k', 'new')]));
@@ -68,7 +68,7 @@ describe('changes', () => {
     expect(summary(ok(h).commands)).toEqual(['1: put a x, put a y', '2: put a x', '4: delete-namespace a 2']);
   });
 
-  test('keep to scope and prefixes, namespaces by whole segments', () => {
+  test('are filtered by scope and prefixes, namespaces by whole segments', () => {
     const h = new Harness();
     h.run(write('teams/a', [put('db/x', '1'), put('other', '1')]));
     h.run(write('teams/ab', [put('db/x', '1')]));
@@ -87,7 +87,7 @@ describe('changes', () => {
     ]);
   });
 
-  test('are cut between commands, never inside one, and never to nothing', () => {
+  test('are paged between commands, never inside one, with at least one per page', () => {
     const h = new Harness();
     for (let i = 0; i < 4; i++) h.run(write('a', [put('x', 'v'.repeat(1000)), put('y', 'v')]));
     expect(ok(h, { rowsMax: 1 })).toMatchObject({ more: true, upTo: { index: 1 }, commands: [{ changes: [{}, {}] }] });
@@ -96,7 +96,7 @@ describe('changes', () => {
     expect(summary(ok(h, { bytesMax: 4000 }).commands)).toHaveLength(2);
   });
 
-  test('look at a bounded number of events and say up to where', () => {
+  test('scan a bounded number of events and report how far', () => {
     const h = new Harness();
     const commands = Math.ceil((CHANGES_SCAN_ROWS * 1.5) / 100);
     h.machine.apply(
@@ -116,7 +116,7 @@ describe('changes', () => {
     expect(summary(ok(h, { namespacePrefix: 'b', afterIndex: first.upTo.index }).commands)).toEqual([`${commands + 1}: put b k`]);
   });
 
-  test('of an entry that a full look cuts through are told whole by the next page', () => {
+  test('of an entry that straddles the scan limit are returned whole on the next page', () => {
     const h = new Harness();
     const commands = Math.ceil((CHANGES_SCAN_ROWS * 2.5) / 100);
     h.machine.apply(
@@ -140,7 +140,7 @@ describe('changes', () => {
     expect(counts).toEqual(Array.from({ length: commands }, () => 100));
   });
 
-  test('are refused as compacted where history is gone, and complete from the place that the answer names', () => {
+  test('are refused as compacted where history has expired, and are complete from the position in that result', () => {
     const h = new Harness();
     for (let i = 0; i < 6; i++) h.run(write('a', [put('hot', `${i}`), put(`k${i}`, 'v')]));
     h.run({ ...EXPIRE_NOTHING, revisionsPerKey: 2 });

@@ -1,6 +1,6 @@
 /**
  * Reads the changes after an index, command by command. They are rebuilt from audit events and revisions, and nothing is skipped: if an
- * event or a revision that it refers to has expired, the answer is `compacted`.
+ * event or a revision that it refers to has expired, the result is `compacted`.
  *
  * `namespacePrefix` and `scope` cover whole segments; `keyPrefix` is a prefix of the text. The deletion of a namespace is one change, and
  * matches every key prefix.
@@ -23,7 +23,7 @@ import { isPurged } from '../stored-value.ts';
 /** Most events that one call reads. One entry cannot write so many, so every call makes progress. */
 export const CHANGES_SCAN_ROWS = 2000;
 
-/** Rough size of a namespace's change in an answer. */
+/** Rough size of a namespace's change in a result. */
 const NAMESPACE_CHANGE_BYTES = 200;
 
 /** Revision that an event refers to. */
@@ -96,7 +96,7 @@ interface SizedChange {
   readonly bytes: number;
 }
 
-/** The change that an event describes; `'expired'` if its revision is gone. */
+/** The change that an event describes; `'expired'` if its revision has expired or was purged. */
 function changeOf<R extends AuditRecord>(source: ChangeSource<R>, query: Query<'changes'>, row: R): SizedChange | 'expired' {
   const { key } = row;
   const namespace = row.namespace ?? '';

@@ -1,6 +1,6 @@
 /**
  * The handler of each kind of query on one connection. A handler and its statements are made when the first such query comes: most
- * connections answer a few kinds only.
+ * connections serve a few kinds only.
  */
 import { prepareRequestReads } from '../change-requests/read.ts';
 import { contentHash } from '../content-hash.ts';
@@ -41,7 +41,7 @@ import { readTextRows } from '../redaction/read.ts';
 import { holdOf, prepareHoldStore } from '../holds/schema.ts';
 import { preparePurgeReads } from '../purge/read.ts';
 
-/** Handlers of queries within a transaction that the reader holds. The moment was read first. */
+/** Handlers of queries within a transaction that the reader holds. The `ReadPoint` was read first. */
 export type Handlers = { readonly [N in QueryName]: (query: Query<N>, moment: ReadPoint) => AnswerOf<N> };
 /** Handlers of queries that are a single statement, and hence a transaction of their own. */
 export type SingleHandlers = { readonly [N in QueryName]?: (query: Query<N>) => SingleAnswer<N> };

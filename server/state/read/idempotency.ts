@@ -1,4 +1,4 @@
-/** Reads the first answers of idempotent requests, so that a repeated request can be answered without a proposal. */
+/** Reads the stored results of idempotent requests, so that a repeated request needs no proposal. */
 import { eq, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { idempotency } from '../schema.ts';

@@ -46,7 +46,7 @@ const SCANS: readonly (readonly [detail: RegExp, statement: RegExp])[] = [
   [/^(SCAN entries|USE TEMP B-TREE)/, /"revision" - "entries"."oldest_revision" >= \?/],
 ];
 
-test('no statement of reader or writer scans a table or sorts rows, but those that say why', () => {
+test('no statement of reader or writer scans a table or sorts rows, except those listed with a reason', () => {
   const seen = new Set<string>();
   const h = new Harness();
   h.run(write('a', [put('k', 'v')]));

@@ -14,16 +14,16 @@ export interface ReadPoint {
   readonly applied: LogPosition;
   /** Greatest log index of an expired audit event. */
   readonly auditFloorIndex: number;
-  /** First index whose state can be rebuilt from the kept revisions. */
+  /** First index whose state can be rebuilt from the retained revisions. */
   readonly historyFloorIndex: number;
   /** Index at which the group's set of namespaces last changed; 0 if it never did. */
   readonly ownershipIndex: number;
-  /** As `meta.guard` and `meta.readGuard`. */
+  /** The rules epoch, and the latest one with restricted values (`meta.guard`, `meta.readGuard`). */
   readonly guard: number;
   readonly readGuard: number;
   /** Number that every entry's last change has at least; 0 below level 3. */
   readonly changeFloor: number;
-  /** Namespaces that the group keeps. */
+  /** Namespaces that the group owns. */
   readonly ownership: Ownership;
   /** Unfinished deletions of namespaces. */
   readonly deletions: Deletions;

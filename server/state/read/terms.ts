@@ -28,7 +28,7 @@ export class TermTable {
     this.#load = () => select.all();
   }
 
-  /** Applied position up to which `termAt` answers. */
+  /** Applied position up to which `termAt` is valid. */
   get applied(): LogPosition {
     return this.#applied;
   }

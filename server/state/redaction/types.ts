@@ -34,7 +34,7 @@ export interface TextCursor {
 }
 
 export interface RedactionQueries {
-  /** Rows with a text, also of namespaces that the group does not keep. A page may be empty and still have a `next`. */
+  /** Rows with a text, also of namespaces that the group does not own. A page may be empty and still have a `next`. */
   textRows: {
     readonly q: { readonly text: string; readonly from: TextCursor | null };
     readonly a: { readonly rows: readonly (TextRow & { readonly namespace: string | null })[]; readonly next: TextCursor | null };

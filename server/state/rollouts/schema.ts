@@ -24,7 +24,7 @@ export const rolloutInstances = sqliteTable(
     status: text('status').$type<FinalStatus>(),
     reason: text('reason').$type<RejectionReason>(),
     service: text('service'),
-    /** 1 with a health check and 0 without; null if the instance has not said. */
+    /** 1 with a health check and 0 without; null if the instance has not reported it. */
     checked: integer('checked'),
     /** A `Failure` as JSON. */
     failure: text('failure'),

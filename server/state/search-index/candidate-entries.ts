@@ -11,11 +11,11 @@ export interface Place {
 
 export interface CandidateFinder {
   /**
-   * Places in order, after the one from which the search continues. Some may not contain the text, but none that does is missing. Null if
+   * Entries in order, after the one from which the search continues. Some may not contain the text, but none that does is missing. Null if
    * the index cannot help.
    */
   find(query: Query<'search'>, asOf: number | null, ranges: readonly NameRange[]): readonly Place[] | null;
-  /** Number of further portions that a search reads while it has found nothing. */
+  /** Number of further scans that a search makes while it has found nothing. */
   readonly patience: number;
 }
 

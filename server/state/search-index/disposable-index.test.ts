@@ -8,7 +8,7 @@ import { ALL_AUDIT, GENESIS, Harness, inTempDir, put, write } from '../testing/h
 
 const SEARCH = { prefix: '', scope: null, inKey: true, inValue: true, after: null, asOf: null, rowsMax: 100, bytesMax: 1e9 } as const;
 
-/** What a reader finds, by both questions for which there is an index. */
+/** What a reader finds, by both queries for which there is an index. */
 function found(reader: SqliteStateReader): readonly unknown[] {
   const { rows } = reader.read({ type: 'search', ...SEARCH, search: 'needle' }).data;
   const { rows: events } = reader.read({ type: 'audit', ...ALL_AUDIT, key: 'x' }).data;
@@ -49,7 +49,7 @@ test.each<[string, (index: string) => void]>([
     },
   ],
   ['is gone', (index) => rmSync(index)],
-])('an index that %s is begun anew', (_what, damage) => {
+])('an index that %s is rebuilt', (_what, damage) => {
   withState((open, index) => {
     const before = open();
     while (before.advanceIndex(500).isMore);
@@ -61,7 +61,7 @@ test.each<[string, (index: string) => void]>([
   });
 });
 
-test('an index from before a start of the operating system is begun anew, because it was not synced', () => {
+test('an index from before a reboot is rebuilt, because it was not synced', () => {
   withState((open, index) => {
     const before = open();
     while (before.advanceIndex(500).isMore);
@@ -77,7 +77,7 @@ test('an index from before a start of the operating system is begun anew, becaus
   });
 });
 
-test('an index that fails while it is used leaves all answers as they are, and is removed and begun anew later', () => {
+test('an index that fails in use changes no result, and is removed and rebuilt later', () => {
   withState((open, index) => {
     const reader = open();
     while (reader.advanceIndex(500).isMore);
@@ -94,7 +94,7 @@ test('an index that fails while it is used leaves all answers as they are, and i
   });
 });
 
-test('an index that cannot return its free pages, as those of 0.4.0, is begun anew', () => {
+test('an index that cannot return its free pages, as those of 0.4.0, is rebuilt', () => {
   withState((open, path) => {
     open().close();
     const run = (sql: string): unknown => {

@@ -1,7 +1,6 @@
 /**
- * The index beside a state, as its readers use it. Nothing depends on it, so whatever happens to it harms nobody: it is removed, questions
- * are answered without it, and it is begun anew later. Damage of the state itself, which indexing may meet first, is reported by the next
- * question that meets it.
+ * The search index of a state. No result depends on it: after any failure it is removed, queries run without it, and it is rebuilt later.
+ * If indexing hits corruption of the state itself, the next query that hits it reports it.
  */
 import { readFileSync } from 'node:fs';
 import { crc32c } from '@node-rs/crc32';
@@ -15,7 +14,7 @@ const REST_CALLS = 600;
 const PAUSE_ROWS = 2000;
 const NOTHING: IndexProgress = { isMore: false, newest: 0 };
 
-/** Number that differs after each start of the operating system; 0 if this system does not tell its starts apart. */
+/** Number that differs after each reboot; 0 if the system has no boot id. */
 function systemStart(): number {
   try {
     return crc32c(readFileSync('/proc/sys/kernel/random/boot_id')) >> 1;
@@ -25,11 +24,10 @@ function systemStart(): number {
 }
 
 /**
- * Opens the index at `path`, or begins one.
+ * Opens the index at `path`, or creates one.
  *
- * Its file is not synced, because syncs would hold up those of the log. A process that is killed loses nothing by that. But after the
- * operating system has started anew, the file may hold anything, so the index is begun anew as well. Only on systems that do not tell their
- * starts apart is the file synced.
+ * Its file is not synced, because syncs would delay those of the log. A killed process loses nothing by that. After a reboot the file may
+ * contain anything, so the index is rebuilt. Only systems without a boot id sync the file.
  */
 function openIndex(state: Connection, path: string): SearchIndex {
   const start = systemStart();
@@ -53,7 +51,7 @@ export class DisposableIndex {
   readonly #path: string;
   /** Null after a failure. */
   #index: SearchIndex | null = null;
-  /** Number of calls of `advance` before the index is begun anew. */
+  /** Number of calls of `advance` before the index is rebuilt. */
   #rest = 0;
 
   /** @param path path of the index, which is created if there is none */
@@ -82,7 +80,7 @@ export class DisposableIndex {
     return this.#unlessItFails((index) => index.advance(rows, isOver)) ?? NOTHING;
   }
 
-  /** Called instead of `advance` while the disk is short. Deleting texts needs space at first, so an index with stale ones is removed. */
+  /** Called instead of `advance` while disk space is low. Deleting texts needs space at first, so an index with stale ones is removed. */
   pause(): void {
     if (this.#unlessItFails((index) => index.findsStaleText(PAUSE_ROWS)) === true) this.#giveUp();
   }
@@ -127,7 +125,7 @@ export class DisposableIndex {
       this.close();
       removeDatabase(this.#path);
     } catch {
-      // What cannot be removed now is removed when the index is begun anew.
+      // What cannot be removed now is removed when the index is rebuilt.
     }
   }
 }

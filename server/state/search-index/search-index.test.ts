@@ -55,7 +55,7 @@ describe('the index beside a state', () => {
     });
   });
 
-  test('follows changes and deletions, and answers as of an earlier state', () => {
+  test('follows changes and deletions, and searches as of an earlier state', () => {
     withIndex((h, reader) => {
       h.run(write('a', [put('x', 'needle'), put('y', 'needle'), put('z', 'needle')]));
       while (reader.advanceIndex(500).isMore);
@@ -83,7 +83,7 @@ describe('the index beside a state', () => {
     index.close();
   });
 
-  test('grows in portions that end in time, and forgets expired events', () => {
+  test('grows in batches that end in time, and forgets expired events', () => {
     withIndex((h, reader, path) => {
       h.run(many(0, 10, 'needle'));
       let portions = 1;
@@ -120,7 +120,7 @@ describe('the index beside a state', () => {
         h.run({ ...EXPIRE_NOTHING, revisionsPerKey: 1, auditBeforeMs: h.log.ms });
       };
       const sizes: number[] = [];
-      // The index is never idle: each of its portions finds new rows.
+      // The index is never idle: each of its batches finds new rows.
       for (let round = 0; round < 16; round += 1) {
         h.run(
           write(
@@ -165,7 +165,7 @@ describe('the index beside a state', () => {
     });
   });
 
-  test('finds events by what they are about, as a look at all of them does', () => {
+  test('finds events by what they are about, as a full scan does', () => {
     withIndex((h, reader, path) => {
       h.run(write('teams/a', [put('rare', '1')]));
       for (let at = 0; at < 11_000; at += 100) h.run(many(at, 100, 'v'), { actor: { keyId: 'k2', name: 'bob' } });

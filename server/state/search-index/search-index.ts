@@ -1,6 +1,6 @@
 /**
  * Full-text indexes that find texts and events without reading every row. They are in a file of their own beside the state, and the thread
- * for long reads updates them in portions. Writes do not wait for them, and they may be behind or be deleted. A search therefore also reads
+ * for long reads updates them in batches. Writes do not wait for them, and they may be behind or be deleted. A search therefore also reads
  * the rows that the index has not seen, and checks every row that it names.
  */
 import { crc32c } from '@node-rs/crc32';
@@ -11,9 +11,9 @@ import type { Connection } from '../database.ts';
 const PIECE_LENGTH = 32 * 1024;
 const OVERLAP_LENGTH = 512;
 const PIECES_MAX = 512;
-/** Most trigrams in one question, of three characters each. More would hardly make it narrower. */
+/** Most trigrams in one query, of three characters each. More would hardly make it narrower. */
 const TRIGRAMS_MAX = 12;
-/** Fewest texts that one portion of a sweep checks. */
+/** Fewest texts that one batch of a sweep checks. */
 const SWEEP_MIN = 100;
 
 const CREATE = `
@@ -44,7 +44,6 @@ interface UnseenEvent {
   readonly key: string | null;
 }
 
-/** How far an index is. */
 export interface IndexProgress {
   /** Whether there may be more to index at once. */
   readonly isMore: boolean;
@@ -156,7 +155,7 @@ export class SearchIndex {
    * Indexes the next rows of the state, and removes those that the state no longer has.
    *
    * @param rows most rows of each kind
-   * @param isOver asked after each row. Once it says so, nothing more is begun
+   * @param isOver called after each row; true ends the batch
    */
   advance(rows: number, isOver: () => boolean): IndexProgress {
     const [event, revision, isMore] = this.#index.transaction(() => {

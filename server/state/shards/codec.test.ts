@@ -16,7 +16,7 @@ function command(body: CommandBody, level = 2): Command {
 }
 
 describe('commands about shards', () => {
-  test('come back as they were sent, every one of them', () => {
+  test('all survive a round trip', () => {
     const all = [...SHARD_SAMPLES, ...ARCHIVE_SAMPLES];
     expect(new Set(all.map(({ type }) => type))).toEqual(new Set(Object.keys(SHARD_COMMANDS)));
     for (const body of all) expect(decodeCommand(encodeCommand(command(body), STAMP))).toEqual({ command: command(body), stamp: STAMP });
@@ -65,7 +65,7 @@ describe('commands about shards', () => {
     );
   });
 
-  test('stand in no command of a level that did not have them', () => {
+  test('are refused at a level that did not have them', () => {
     const grouped = write('a', [put('k', 'v', { ifMatch: { term: 1, index: 2, group: 'b' } })]);
     for (const body of [...SHARD_SAMPLES, ...ARCHIVE_SAMPLES, grouped]) {
       expect(() => encodeCommand(command(body, 1))).toThrow(/it is of level 2/);

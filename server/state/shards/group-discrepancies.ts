@@ -20,7 +20,7 @@ export interface KnownEpochs {
   readonly registry: number;
 }
 
-/** A group that was told of rules which `default` has not applied. */
+/** A group that was notified of rules which `default` has not applied. */
 export interface MissingRules {
   readonly group: string;
   /** Namespaces that were written after the last command of `default`. */
@@ -42,7 +42,7 @@ export interface Discrepancies {
 }
 
 interface LiftedPattern extends Restriction {
-  /** Log index in `default` from which the pattern is gone. */
+  /** Log index in `default` at which the pattern was removed. */
   readonly index: number;
 }
 
@@ -81,7 +81,7 @@ function restrictionHistory({ db }: Connection, after: number): { readonly inFor
 
 /** Returns the lifted patterns without which a key of the group would be exposed. */
 function neededIn(group: Connection, lifts: readonly LiftedPattern[], inForce: readonly Restriction[]): readonly Restriction[] {
-  // A group is told of an epoch after everything that was acknowledged before it.
+  // A group is notified of an epoch after everything that was acknowledged before it.
   const { guard } = metaOf(group);
   const untold = lifts.filter(({ index }) => index > guard);
   const needed = new Set<Restriction>();

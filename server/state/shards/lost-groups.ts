@@ -26,7 +26,7 @@ export interface LostGroup {
   readonly partitions: number;
   /** Moves out of it that no surviving group has finished. They are aborted. */
   readonly aborted: Registry['moves'];
-  /** Links whose source it kept. */
+  /** Links whose source it owned. */
   readonly links: readonly { readonly consumer: string; readonly source: string }[];
 }
 
@@ -84,11 +84,11 @@ export class LostGroups {
       });
     for (const group of lost) forks[group] = startIndex - 1;
     this.#loss = { startIndex, lineages: main.lineages, forks };
-    // Ids of moves contain the epoch, so it has to pass those of moves that only other groups have heard of.
+    // Ids of moves contain the epoch, so it has to pass those of moves that only other groups know of.
     this.#registry = { ...main.known, epoch };
     this.#settled = settleMoves(main.known, { lost, startIndex, surviving });
     const isRecorded = (id: string): boolean => this.#settled.records.some(({ move }) => move === id);
-    // A move that one side has decided counts as finished. The data of any other is still with its giver.
+    // A move that one side has decided counts as finished. The data of any other is still in its source group.
     const undecided = this.#settled.moves.filter(({ id }) => !isRecorded(id));
     const router = new RegistryRouter({ ...main.known, moves: undecided });
     this.groups = [...lost].map((group) => ({

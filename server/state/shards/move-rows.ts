@@ -1,4 +1,4 @@
-/** Converts rows of `moves` and `archives` to the group's records, and to the namespaces that it keeps because of them. */
+/** Converts rows of `moves` and `archives` to the group's records, and to the namespaces that it owns because of them. */
 import type { ArchiveRecord } from '../../shards/archive.ts';
 import type { MoveCursor, MoveRecord } from '../../shards/import.ts';
 import { Ownership } from '../../shards/ownership.ts';

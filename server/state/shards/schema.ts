@@ -6,8 +6,8 @@ import type { MoveRecord } from '../../shards/import.ts';
 import { auditEvent } from '../tables/columns.ts';
 
 /**
- * The group's records of the moves that it takes part in. They decide which namespaces it keeps. Rows are never removed, because a step
- * that is repeated late must find the decision.
+ * The group's records of the moves that it takes part in. They decide which namespaces it owns. Rows are never removed, because a step that
+ * is repeated late must find the decision.
  */
 export const moves = sqliteTable(
   'moves',
@@ -21,7 +21,7 @@ export const moves = sqliteTable(
     decidedIndex: integer('decided_index').notNull(),
     /** Milliseconds in the stamp of that entry. */
     decidedMs: integer('decided_ms').notNull(),
-    /** `MoveCursor` as JSON; null before the first import, and in the giving group. */
+    /** `MoveCursor` as JSON; null before the first import, and in the source group. */
     cursor: text('cursor'),
     fromFinalIndex: integer('from_final_index'),
     importedRows: integer('imported_rows').notNull(),

@@ -29,13 +29,13 @@ export type RegistryCommandBody =
   | { readonly type: 'abort-move'; readonly move: string };
 
 /**
- * Steps of a move in the logs of its two groups, from level 2 on. Each can be repeated: the first one decides, and every answer has the
+ * Steps of a move in the logs of its two groups, from level 2 on. Each can be repeated: the first one decides, and every result has the
  * group's record of the move.
  */
 export type RangeCommandBody =
-  /** Fences the range in the giving group, which does not keep it any more. */
+  /** Fences the range in the source group, which then no longer owns it. */
   | { readonly type: 'fence-range'; readonly move: string; readonly range: ShardRange }
-  /** Lifts the fence. The giving group keeps the range again, and this move can never fence it. `unfenced`: only if it is not fenced. */
+  /** Lifts the fence. The source group owns the range again, and this move can never fence it. `unfenced`: only if it is not fenced. */
   | { readonly type: 'lift-fence'; readonly move: string; readonly range: ShardRange; readonly unfenced: boolean }
   /** Copies rows into the receiving group. Has no effect unless `before` is the present cursor (null if the copy has not begun). */
   | {
@@ -52,11 +52,11 @@ export type RangeCommandBody =
       readonly move: string;
       readonly cursor: MoveCursor;
       readonly fromFinalIndex: number;
-      /** Epoch of the rules in the giving group, so that a move never brings older rules back; 0 below level 3. */
+      /** Epoch of the rules in the source group, so that a move never brings older rules back; 0 below level 3. */
       readonly guard: number;
       readonly restricts?: boolean | undefined;
     }
-  /** Voids the move in the receiving group, which will never keep the range by it. */
+  /** Voids the move in the receiving group, which will never own the range by it. */
   | { readonly type: 'void-range'; readonly move: string; readonly range: ShardRange }
   /** Drops at most `rowsMax` rows of a range that the group has given away, or has received for a voided move. */
   | { readonly type: 'release-range'; readonly move: string; readonly rowsMax: number };
@@ -85,9 +85,7 @@ export type ArchiveCommandBody =
 
 /** Results of commands about groups, routes and moves. */
 export type ShardResult =
-  /**
-   * The group does not keep the namespace and has done nothing, so the command has to be routed again. This is never stored as an answer.
-   */
+  /** The group does not own the namespace and has done nothing, so the command has to be routed again. This is never stored for retries. */
   | { readonly kind: 'moved' }
   /** The registry after the command, with the moves that a change of routes has announced. */
   | { readonly kind: 'registry'; readonly epoch: number; readonly moves: readonly RegistryMove[] }
@@ -103,9 +101,9 @@ export interface ShardQueries {
   registry: { readonly q: object; readonly a: Registry };
   /** The group's record of a move; null if it has none. */
   move: { readonly q: { readonly move: string }; readonly a: MoveRecord | null };
-  /** All records of moves of this group, oldest first. They show whether the answers of two groups fit together. */
+  /** All records of moves of this group, oldest first. They show whether the results of two groups fit together. */
   moves: { readonly q: object; readonly a: readonly MoveRecord[] };
-  /** Size of a range's rows in this group, whichever group keeps the range. Used for plans; takes time in proportion to the size. */
+  /** Size of a range's rows in this group, whichever group owns the range. Used for plans; takes time in proportion to the size. */
   rangeSize: { readonly q: { readonly range: ShardRange }; readonly a: RangeSize };
   /**
    * Rows of a range after a cursor (null for the start), to be copied. `done`: this state has no more. `lost`: changes since then have
@@ -133,8 +131,8 @@ export interface ShardQueries {
 export interface RangeSize {
   readonly namespaces: number;
   readonly entries: number;
-  /** Number of kept revisions, deletions included. */
+  /** Number of retained revisions, deletions included. */
   readonly revisions: number;
-  /** Size of the values of all kept revisions. */
+  /** Size of the values of all retained revisions. */
   readonly bytes: number;
 }

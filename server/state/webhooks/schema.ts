@@ -1,4 +1,4 @@
-/** How far each webhook has delivered. This is apart from its document, whose every revision is kept and changes the rules epoch. */
+/** How far each webhook has delivered. This is separate from its document, whose every revision is kept and changes the rules epoch. */
 import { integer, sqliteTable, text, uniqueIndex } from 'drizzle-orm/sqlite-core';
 import type { TableDeclaration } from '../tables/declaration.ts';
 

@@ -10,7 +10,7 @@ export type WebhookCommandBody =
   | ({ readonly type: 'record-webhook' } & InferShape<typeof RECORD_FIELDS>)
   | ({ readonly type: 'encrypt-webhooks' } & InferShape<typeof ENCRYPT_FIELDS>);
 
-/** A place between two audit events of a group. */
+/** A position between two audit events of a group. */
 export interface EventCursor {
   readonly lineage: string;
   readonly index: number;

@@ -2,7 +2,7 @@ import type { Operation } from '../operation.ts';
 import { UnreadableHistory } from './unreadable.ts';
 
 /**
- * Pairs the calls and answers of a log in which each line is one event. The number of a line is its time. A process does one thing at a
+ * Pairs the calls and responses of a log in which each line is one event. The number of a line is its time. A process does one thing at a
  * time, but it may call again after an operation whose outcome stays open.
  */
 export class OpenCalls<Input, Output> {
@@ -16,9 +16,9 @@ export class OpenCalls<Input, Output> {
   }
 
   /**
-   * Records the answer to the open call of a process.
+   * Records the response to the open call of a process.
    *
-   * @param matches whether the answer repeats the input of the call
+   * @param matches whether the response repeats the input of the call
    * @param output null if the outcome stays open
    */
   answer(line: number, process: string, matches: (input: Input) => boolean, output: Output | null, text: string): void {
@@ -31,7 +31,7 @@ export class OpenCalls<Input, Output> {
     this.#operations.push({ process, call: open.call, return: output === null ? null : line, input: open.input, output });
   }
 
-  /** Returns all operations in the order of their calls. Those without an answer stay open. */
+  /** Returns all operations in the order of their calls. Those without a response stay open. */
   operations(): readonly Operation<Input, Output>[] {
     const unanswered = [...this.#open].map(([process, { call, input }]) => ({ process, call, return: null, input, output: null }));
     return [...this.#operations, ...unanswered].toSorted((a, b) => a.call - b.call);

@@ -18,7 +18,7 @@ export class UnreadableHistory extends Error {
 /**
  * Returns the lines of a file with their numbers, from 1. A line break at the end of the file does not begin another line.
  *
- * @throws UnreadableHistory if there are no lines, because nothing was observed that could be judged
+ * @throws UnreadableHistory if there are no lines, because nothing was observed that could be checked
  */
 export function numberedLines(text: string): readonly (readonly [line: number, text: string])[] {
   if (text.trim() === '') throw new UnreadableHistory(1, 'at least one operation', text);

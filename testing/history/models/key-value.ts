@@ -1,6 +1,6 @@
 /**
  * Model of Confman's keys: put and delete, with or without a precondition, and reads that return the value and the version of the last
- * change. The cluster chooses the versions. A change without an answer has a version that nobody knows yet, until an operation returns it.
+ * change. The cluster chooses the versions. A change without a response has a version that nobody knows yet, until an operation returns it.
  */
 import { unreachable } from '../../../lib/kernel/assert.ts';
 import { isLater, isSame, type Position } from '../position.ts';
@@ -21,7 +21,7 @@ export type KeyValueInput =
  * - `written`: a put or delete took effect and got this version;
  * - `conflict`: the precondition did not hold (412);
  * - `absent`: there was nothing to read or delete (404);
- * - `found`: answer to a read, with the version of the entry.
+ * - `found`: response to a read, with the version of the entry.
  */
 export type KeyValueOutput =
   | { readonly kind: 'written'; readonly version: Position }
@@ -32,7 +32,7 @@ export type KeyValueOutput =
 export interface KeyValueState {
   /** Value of the key; null if it is absent. */
   readonly value: string | null;
-  /** Version of the entry; null if the key is absent, or if no answer has shown the version of an unanswered write. */
+  /** Version of the entry; null if the key is absent, or if no response has shown the version of an unacknowledged write. */
   readonly version: Position | null;
   /** Version below all later changes. */
   readonly floor: Position;

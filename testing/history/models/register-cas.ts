@@ -6,7 +6,7 @@ export type RegisterInput =
   | { readonly type: 'write'; readonly value: number }
   | { readonly type: 'cas'; readonly old: number; readonly value: number };
 
-/** Answer of the register. `failed` means that it did not contain `old`, which tells as much as a read. */
+/** Response of the register. `failed` means that it did not contain `old`, which tells as much as a read. */
 export type RegisterOutput =
   | { readonly kind: 'value'; readonly value: number | null }
   | { readonly kind: 'done' }

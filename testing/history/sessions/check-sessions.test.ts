@@ -68,7 +68,7 @@ describe('what tokens promise', () => {
     expect(verdict).toEqual({ kind: 'honoured', sessions: 1, operations: 6 });
   });
 
-  test('is broken when a read answers from before the write whose token it carries', () => {
+  test('is broken when a read returns a state from before the write whose token it carries', () => {
     expect(kinds(put(1, 'a', '1:5'), absent(3, '1:4', { minVersion: '1:5' }))).toEqual(['missed-demand']);
     expect(kinds(put(1, 'a', '1:5'), absent(3, '1:4', { minVersion: '1:5', mode: 'linearizable' }))).toEqual([
       'missed-demand',
@@ -103,13 +103,13 @@ describe('what tokens promise', () => {
     expect(kinds(put(1, 'a', '1:5', 'me'), absent(3, '1:4', { session: 'me' }))).toEqual(['went-back']);
   });
 
-  test('is broken when a linearizable read misses what anyone was told before', () => {
+  test('is broken when a linearizable read misses what any client has seen before', () => {
     const start = [put(1, 'a', '1:5'), put(3, 'b', '1:7')];
     expect(kinds(...start, found(5, 'a', '1:5', '1:6', { mode: 'linearizable' }))).toEqual(['not-recent']);
     expect(kinds(...start, found(5, 'b', '1:7', '1:7', { mode: 'linearizable' }))).toEqual([]);
   });
 
-  test('is broken when a write is put before what was told already', () => {
+  test('is broken when a write is ordered before a version that was already returned', () => {
     expect(kinds(put(1, 'a', '1:5'), put(3, 'b', '1:4'))).toEqual(['not-recent']);
     expect(kinds(put(1, 'a', '1:5'), put(3, 'b', '1:5'))).toEqual(['not-recent', 'version-issued-twice']);
   });
@@ -142,7 +142,7 @@ describe('what tokens promise', () => {
     expect(kinds(found(1, 'a', '1:3', '1:4'), found(1, 'a', '2:3', '2:4', { session: 'other' }))).toEqual(['split-log']);
   });
 
-  test('is judged for each group alone', () => {
+  test('is checked for each group separately', () => {
     const other = { ...put(1, 'p', 'payments=3:17'), group: 'payments', key: 'p' };
     expect(kinds(other, absent(3, '1:4', { minVersion: 'payments=3:17' }))).toEqual([]);
     expect(kinds(other, absent(3, '1:4', { minVersion: '1:5,payments=3:17' }))).toEqual(['missed-demand']);

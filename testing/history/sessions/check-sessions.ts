@@ -13,8 +13,8 @@ export type SessionVerdict =
 const RULES = [checkDemands, checkSessionOrder, checkRecency, checkContents, checkOneLog] as const;
 
 /**
- * Checks whether the answers of a recorded history keep the promises for version tokens (docs/reference/consistency.md). Time and memory grow with n
- * log n.
+ * Checks whether the responses of a recorded history keep the promises for version tokens (docs/reference/consistency.md). Time and memory
+ * grow with n log n.
  */
 export function checkSessions(history: readonly RecordedOperation[]): SessionVerdict {
   const violations = RULES.flatMap((rule) => [...rule(history)]);

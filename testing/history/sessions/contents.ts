@@ -1,4 +1,4 @@
-/** Rules for the content of answers: the entry has to be the one in the applied version that the answer names. */
+/** Rules for the content of responses: the entry has to be the one in the applied version that the response names. */
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { isSame, type Position } from '../position.ts';
 import {
@@ -25,7 +25,7 @@ type AnsweredRead = RecordedRead & { readonly answer: NonNullable<RecordedRead['
 interface KeyStory {
   /** Acknowledged writes, by position. */
   readonly writes: readonly Write[];
-  /** Unanswered writes. Each of them may be anywhere in the log, or nowhere. */
+  /** Unacknowledged writes. Each of them may be anywhere in the log, or nowhere. */
   readonly open: readonly RecordedWrite[];
 }
 
@@ -88,7 +88,7 @@ function* judgeRead(read: AnsweredRead, record: RecordedRead, { writes, open }: 
   const applied = positionOf(element);
   const last = lastUpTo(writes, applied.index);
   const against = last?.record ?? null;
-  // An unanswered write can explain the entry only if it was called before the answer came.
+  // An unacknowledged write can explain the entry only if it was called before the response came.
   const possible = open.filter(({ call }) => call <= answer.at);
   if (answer.outcome === 'absent') {
     if (last === null || last.record.op === 'delete' || possible.some(({ op }) => op === 'delete')) return;

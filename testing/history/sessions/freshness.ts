@@ -7,16 +7,14 @@ import { elementFor, elementsOf, groupOf, type RecordedOperation } from '../reco
 import { logOf, show, withObservations } from './observations.ts';
 import type { SessionViolation } from './violation.ts';
 
-/**
- * Checks read-your-writes: a read never answers from a state older than its min-version, on any node, and whoever that version came from.
- */
+/** Checks read-your-writes: a read never returns a state older than its min-version, on any node, and whoever that version came from. */
 export function* checkDemands(history: readonly RecordedOperation[]): Iterable<SessionViolation> {
   for (const record of history) {
     if (record.op !== 'read' || record.mode === 'eventual' || record.answer === null || record.minVersion === undefined) continue;
     for (const demanded of elementsOf(record.minVersion)) {
       const applied = elementFor(record.answer.token, demanded.group);
       if (applied === undefined) {
-        // An answer names the groups from which it has read. The group of the key is always one of them.
+        // A response names the groups from which it has read. The group of the key is always one of them.
         if (demanded.group !== groupOf(record)) continue;
         yield {
           kind: 'missed-demand',
@@ -42,9 +40,7 @@ function clusterOf(history: string): string {
   return history.slice(0, history.indexOf('.'));
 }
 
-/**
- * Checks monotonic reads: the state is not older than any that the session had been told before the call. Eventual reads promise nothing.
- */
+/** Checks monotonic reads: the state is not older than any that the session had seen before the call. Eventual reads promise nothing. */
 export function* checkSessionOrder(history: readonly RecordedOperation[]): Iterable<SessionViolation> {
   for (const operations of groupBy(history, ({ session }) => session).values()) {
     for (const [record, heard] of withObservations(operations)) {
@@ -58,7 +54,7 @@ export function* checkSessionOrder(history: readonly RecordedOperation[]): Itera
   }
 }
 
-/** Checks recency: a linearizable read includes everything that any client had been told before the call, and a write comes after it. */
+/** Checks recency: a linearizable read includes everything that any client had seen before the call, and a write comes after it. */
 export function* checkRecency(history: readonly RecordedOperation[]): Iterable<SessionViolation> {
   for (const [record, heard] of withObservations(history)) {
     const isWrite = record.op !== 'read' && record.answer?.outcome === 'written';

@@ -6,15 +6,15 @@ export function logOf(element: TokenElement): string {
   return `${element.history ?? ''}/${element.group}`;
 }
 
-/** The highest position of a log in any answer so far, and the operation with that answer. */
+/** The highest position of a log in any response so far, and the operation with that response. */
 export interface Observed {
   readonly element: TokenElement;
   readonly from: RecordedOperation;
 }
 
 /**
- * Yields the operations in the order of their calls. Each comes with the positions in the answers that came before its call. An answer at
- * exactly the same time counts as concurrent.
+ * Yields the operations in the order of their calls. Each comes with the positions in the responses that came before its call. A response
+ * at exactly the same time counts as concurrent.
  */
 export function* withObservations(
   history: readonly RecordedOperation[],

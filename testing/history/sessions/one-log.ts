@@ -9,19 +9,19 @@ interface Told {
   readonly record: RecordedOperation;
 }
 
-/** Yields every position in an answer: those of its token, and the version of the entry that it shows. */
+/** Yields every position in a response: those of its token, and the version of the entry that it shows. */
 function* positionsTold(record: RecordedOperation): Iterable<Told> {
   if (record.answer === null) return;
   for (const element of elementsOf(record.answer.token)) yield { element, record };
   if (record.answer.outcome !== 'found') return;
-  // A version without a history belongs to the log that the answer's token names for the group.
+  // A version without a history belongs to the log that the response's token names for the group.
   const history = elementFor(record.answer.token, groupOf(record))?.history ?? null;
   for (const element of elementsOf(record.answer.version)) yield { element: { ...element, group: groupOf(record), history }, record };
 }
 
 /**
  * Checks that each index has only one term, and that terms never decrease along a log. Otherwise two leaders of one term, or two different
- * logs, have given answers.
+ * logs, have given responses.
  */
 export function* checkOneLog(history: readonly RecordedOperation[]): Iterable<SessionViolation> {
   for (const told of groupBy(

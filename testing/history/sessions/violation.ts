@@ -1,15 +1,15 @@
 import type { RecordedOperation } from '../record.ts';
 
 /**
- * Promise for version tokens (docs/reference/consistency.md) that an answer has broken.
+ * Promise for version tokens (docs/reference/consistency.md) that a response has broken.
  *
  * - `missed-demand`: the state that was read is older than the min-version, or belongs to another cluster;
- * - `went-back`: the state is older than one that the same session had been told before;
- * - `not-recent`: a linearizable read or a write does not include everything that any client had been told before the call;
- * - `old-value`: the entry is not the one in the applied version that the answer names;
+ * - `went-back`: the state is older than one that the same session had seen before;
+ * - `not-recent`: a linearizable read or a write does not include everything that any client had seen before the call;
+ * - `old-value`: the entry is not the one in the applied version that the response names;
  * - `newer-than-applied`: the entry comes from a change that this applied version does not include;
  * - `value-nobody-wrote`: no recorded write can have made the entry;
- * - `split-log`: two answers name positions that cannot be in one log;
+ * - `split-log`: two responses name positions that cannot be in one log;
  * - `version-issued-twice`: two writes of one key got the same version.
  */
 export type SessionViolationKind =
@@ -26,8 +26,8 @@ export interface SessionViolation {
   readonly kind: SessionViolationKind;
   /** Explanation in one sentence. */
   readonly message: string;
-  /** Operation with the wrong answer. */
+  /** Operation with the wrong response. */
   readonly record: RecordedOperation;
-  /** Operation whose answer contradicts it; null if there is none. */
+  /** Operation whose response contradicts it; null if there is none. */
   readonly against: RecordedOperation | null;
 }

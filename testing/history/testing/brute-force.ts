@@ -1,8 +1,8 @@
 import type { Model, Operation } from '../operation.ts';
 
 /**
- * Checks linearizability literally by its definition: it tries every order of the answered operations with every selection of the
- * unanswered ones. Only for tiny histories of one key.
+ * Checks linearizability literally by its definition: it tries every order of the completed operations with every selection of the
+ * unacknowledged ones. Only for tiny histories of one key.
  */
 export function isLinearizableByTrying<State, Input, Output>(
   model: Model<State, Input, Output>,

@@ -3,14 +3,14 @@ import type { KeyValueInput, KeyValueOutput } from '../models/key-value.ts';
 import type { RegisterInput, RegisterOutput } from '../models/register-cas.ts';
 import type { Operation } from '../operation.ts';
 
-/** One turn of a process. `die` leaves its operation without an answer, either before or after it took effect. */
+/** One turn of a process. `die` leaves its operation without a response, either before or after it took effect. */
 type Turn<Choice> = { readonly process: number; readonly choice: Choice; readonly die: boolean };
 
 type Stage<Input, Output> = { readonly call: number; readonly input: Input; readonly output: Output | null };
 
 /**
- * Lets processes take turns on one real object. A call, its effect and its answer each need a turn. The resulting history is linearizable,
- * because each effect happened at one moment.
+ * Lets processes take turns on one real object. A call, its effect and its response each need a turn. The resulting history is
+ * linearizable, because each effect happened at one moment.
  */
 function play<Choice, Input, Output>(
   turns: readonly Turn<Choice>[],

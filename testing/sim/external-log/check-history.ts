@@ -1,4 +1,4 @@
-/** What must hold of the log in the end, and of what clients were told meanwhile. */
+/** Checks the final log, and the responses that clients have received. */
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { assert } from '../../../lib/kernel/assert.ts';
 import { checkLinearizable } from '../../history/linearizability.ts';
@@ -14,7 +14,7 @@ import type { LogSimNode } from './log-sim-node.ts';
 
 export interface Evidence {
   readonly nodes: readonly LogSimNode[];
-  /** All that there ever was in the log that has prevailed. */
+  /** All records of the surviving log, trimmed ones included. */
   readonly records: readonly LogRecord[];
   readonly history: readonly RecordedOperation[];
   /** Scope to position, of all acknowledged writes. */

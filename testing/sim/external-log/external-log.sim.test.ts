@@ -33,7 +33,9 @@ describe('a shared log', () => {
     expect(counts.trimmed / SEEDS).toBeGreaterThan(5);
   });
 
-  test('has one meaning for each name when the store loses entries, and puts back or tells what is missing', async ({ annotate }) => {
+  test('never has two entries at one position when the store loses entries, and restores or reports what is missing', async ({
+    annotate,
+  }) => {
     const counts = await hold('losses', annotate);
     expect(counts.refilled / SEEDS).toBeGreaterThan(2);
     expect(counts.parted).toBeGreaterThan(5);
@@ -47,7 +49,7 @@ describe('a shared log', () => {
   });
 });
 
-describe('the checkers of the shared log cry alarm at', () => {
+describe('the checkers of the shared log detect', () => {
   for (const mutant of LOG_MUTANTS) {
     test(`${mutant.name} (${mutant.rule})`, async ({ annotate }) => {
       const { simulateLog } = await loadMutant<typeof Simulation>('testing/sim/external-log/log-simulation.ts', mutant);

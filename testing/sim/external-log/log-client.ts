@@ -1,4 +1,4 @@
-/** A client of a cluster with a shared log: one operation at a time, against any node, written down for the judges of histories. */
+/** A client of a cluster with a shared log: one operation at a time, against any node, recorded for the history checkers. */
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import type { RecordedOperation } from '../../history/record.ts';
@@ -37,7 +37,7 @@ export class LogClient {
   readonly #context: LogClientContext;
   #token: LogPosition = { term: 0, index: 0 };
   #written = 0;
-  /** Ends the operation under way as one without an answer. */
+  /** Ends the operation under way as one without a response. */
   #giveUp: () => void = () => undefined;
 
   constructor(context: LogClientContext) {
@@ -48,7 +48,7 @@ export class LogClient {
     this.#next();
   }
 
-  /** What has no answer yet gets none. */
+  /** Abandons the pending operation. */
   finish(): void {
     this.#giveUp();
   }
@@ -64,7 +64,7 @@ export class LogClient {
     });
   }
 
-  /** Runs a question that calls back once at most; gives up after a while. */
+  /** Runs a request that calls back once at most; gives up after a while. */
   #within(ask: (answer: (run: () => void) => boolean) => void, late: () => void): void {
     let ended = false;
     const end = (run: () => void): boolean => {
@@ -170,7 +170,7 @@ export class LogClient {
     if (position.index > this.#token.index) this.#token = position;
   }
 
-  /** Begins anew after a version of its was refused. */
+  /** Resets the token after a node has refused it. */
   #refused(node: LogSimNode): void {
     this.#context.refused(node, this.#token);
     this.#token = { term: 0, index: 0 };

@@ -24,9 +24,9 @@ export interface LogSimNodeOptions {
   readonly checkpoints: CheckpointLimits;
   readonly watcher: StateWatcher;
   readonly published: (node: LogSimNode) => void;
-  /** The process has ended by itself, for a reason that is a fault of the program. */
+  /** The process has ended by itself, because of a bug. */
   readonly failed: (error: unknown) => void;
-  /** It gives its state up: it holds entries that the store has lost, or is not what the others have. */
+  /** The node discards its state, which has entries that the store has lost, or differs from the others. */
   readonly parted: (node: LogSimNode) => void;
   readonly trace: (line: () => string) => void;
 }
@@ -54,7 +54,7 @@ export class LogSimNode {
       this.ms = ms;
     },
   };
-  /** Survives every life, as the file of a real node does. */
+  /** Survives every restart, as the file of a real node does. */
   readonly #completeness = { reached: false };
   #process: Process | null = null;
 
@@ -198,7 +198,7 @@ export class LogSimNode {
     if (this.#process?.lifeline.paused === true) this.#options.scheduler.resume(this.#process.lifeline);
   }
 
-  /** At the very end. */
+  /** Called at the end of the simulation. */
   close(): void {
     if (this.#process !== null) this.#process.lifeline.alive = false;
     this.disk.close();

@@ -1,8 +1,8 @@
 /**
- * One seed, one cluster whose log is kept by a store that lies: clients work while things go wrong, then everything is healed, and
- * progress is demanded. Without losses every promise is kept. With losses the store forgets what it had acknowledged, now and then; then
- * one name still means one entry, everybody ends with the log, and nothing disappears unnoticed. With wrong states now and then a node leaves
- * out what it applies: in the end every state must be what the log says, although the log was trimmed.
+ * One seed, one cluster whose log is kept by a store that lies: clients work while things go wrong, then everything is healed, and progress
+ * is demanded. Without losses every promise is kept. With losses the store forgets what it had acknowledged, now and then; then one
+ * position still means one entry, every node reaches the end of the log, and nothing disappears unnoticed. With wrong states now and then a
+ * node leaves out what it applies: in the end every state must be what the log says, although the log was trimmed.
  */
 import { createHash } from 'node:crypto';
 import type { LogPosition } from '../../../lib/contract/model.ts';
@@ -42,7 +42,7 @@ export interface LogSimulationResult {
     readonly takeOvers: number;
     readonly refilled: number;
     readonly snapshots: number;
-    /** Entries that the log has let go of. */
+    /** Entries that were trimmed from the log. */
     readonly trimmed: number;
     /** States that were given up: they held lost entries, or were wrong. */
     readonly parted: number;
@@ -297,7 +297,7 @@ class LogSimulation {
       assert(this.#isLevel(node), () => `${node.name} has not come to the end of the log after everything was healed`);
   }
 
-  /** Does what the manual says when a store lacks entries that nobody can put back: lets go of the states that have them. */
+  /** Does what the manual says when a store lacks entries that nobody can put back: wipes the states that have them. */
   #administer(): void {
     const ahead = this.#nodes.filter(({ node }) => node?.replica?.wentBack !== null && node?.replica?.wentBack !== undefined);
     if (ahead.length === 0) return;
@@ -317,7 +317,7 @@ class LogSimulation {
 
   #judge(): void {
     for (const client of this.#clients) client.finish();
-    // Who makes wrong states gives wrong answers.
+    // A node with a wrong state gives wrong responses.
     if (this.#options.world === 'wrong-states') return;
     this.#lost = checkHistory({
       nodes: this.#nodes,

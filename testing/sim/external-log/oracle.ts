@@ -3,7 +3,7 @@ import { decodeRecord } from '../../../server/external-log/record.ts';
 import { LOG_BEGINNING, type LogIdentity, type LogRecord } from '../../../server/external-log/types.ts';
 import { REFERENCE } from '../machines.ts';
 
-/** Of the log of every simulated cluster. */
+/** Identity of the log of every simulated cluster. */
 export const IDENTITY: LogIdentity = { clusterId: 'c0c0c0c0', lineages: [{ id: '11110000', forkIndex: null }], level: 1 };
 
 /** The state that a log leads to, replayed from its beginning on as no node does it. */
@@ -17,7 +17,7 @@ export class Oracle {
       position: LOG_BEGINNING,
     }),
   );
-  /** The first one is part of the first state. */
+  /** Number of records applied. The first record is part of the initial state. */
   #records = 1;
   #hash: string | null = null;
 

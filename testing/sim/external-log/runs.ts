@@ -1,4 +1,4 @@
-/** Runs of many seeds of the shared log, and what is said of one that failed. */
+/** Runs of many seeds of the shared log, and the report on one that failed. */
 import { type LogSimulationOptions, type LogSimulationResult, type LogWorld, simulateLog } from './log-simulation.ts';
 
 export interface LogTally {
@@ -24,7 +24,7 @@ export function describeLogTally({ runs, counts }: LogTally): string {
   return `${runs} seeds: ${sums.join(', ')}`;
 }
 
-/** Runs one seed and says the last lines of its trace. @returns its alarm */
+/** Runs one seed and prints the last lines of its trace. @returns its alarm */
 export async function replayLog(options: LogSimulationOptions, lines: number, say: (line: string) => void): Promise<Error | null> {
   const last: string[] = [];
   const { alarm, counts } = await simulateLog({

@@ -12,13 +12,13 @@ import type { Random } from '../random.ts';
 import type { Lifeline, Scheduler } from '../scheduler.ts';
 
 export interface StoreConditions {
-  /** Part of the calls that never arrive, of the appends that arrive late, and of the answers that are lost. */
+  /** Share of the calls that never arrive, of the appends that arrive late, and of the responses that are lost. */
   readonly unheard: number;
   readonly late: number;
   readonly unanswered: number;
   /**
-   * Part of the appends that end in the middle: the record can be read, but no standby has it, and nobody was told that it stands. A database
-   * may come back from a crash like that.
+   * Part of the appends that end in the middle: the record can be read, but no standby has it, and it was not acknowledged. A database may
+   * come back from a crash like that.
    */
   readonly soft: number;
   readonly delayMsMax: number;
@@ -29,7 +29,7 @@ export const CALM_STORE: StoreConditions = { unheard: 0, late: 0, unanswered: 0,
 /** The driver of a node gives up a call after so long. */
 const TIMEOUT_MS = 400;
 const LATE_MS_MAX = 2_000;
-/** Until a node talks to the new primary. */
+/** Longest time until a node talks to the new primary. */
 const FIND_MS_MAX = 900;
 
 /** What every term and index was ever seen to name, in any store and any history. */
@@ -79,7 +79,7 @@ export class Stores {
   /**
    * Promotes a standby. Nodes find it one after the other.
    *
-   * @param missing records that it lacks; null: none that anybody was told of, and the old primary answers nobody any more
+   * @param missing records that it lacks; null: none that were acknowledged, and the old primary answers nobody any more
    */
   failOver(missing: number | null): void {
     const old = this.#primary;

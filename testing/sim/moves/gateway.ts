@@ -1,4 +1,4 @@
-/** One life of a node as clients meet it, and the driver of moves that lives in it: the services' own routing, reading and driving. */
+/** One process of a simulated node as clients see it, with its driver of moves. It uses the real routing, reads and shard job. */
 import type { ConsensusNode } from '../../../server/replica/consensus-node.ts';
 import { type Routing, createRouting } from '../../../server/services/routing/routing.ts';
 import type { MoveProgress } from '../../../server/features/shards/move-attempt.ts';

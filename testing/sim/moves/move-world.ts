@@ -49,7 +49,7 @@ export class MoveWorld {
   readonly #requests: RequestClients;
   readonly #rollouts: RolloutClients;
   readonly #gateways = new Map<SimNode, Gateway>();
-  /** The last that was heard of each move. */
+  /** Last reported step of each move. */
   readonly #steps = new Map<string, MoveProgress['step']>();
 
   constructor(context: MoveWorldContext) {
@@ -87,7 +87,7 @@ export class MoveWorld {
     const operate = (): void => {
       if (!active()) return;
       this.#operate();
-      // Now and then it thinks better of it while data still moves.
+      // Now and then the operator acts again while data still moves.
       scheduler.after(random.between(0.5, 1.5) * (random.chance(0.4) ? OPERATE_MS / 5 : OPERATE_MS), null, operate);
     };
     scheduler.after(OPERATE_MS, null, operate);
@@ -137,7 +137,7 @@ export class MoveWorld {
 
   // ------------------------------------------------------------------------------------------------- the end
 
-  /** Whether a node has all groups: they are made at some time, however bad the times are. */
+  /** Whether a node has all groups: they are created eventually, despite the faults. */
   get complete(): boolean {
     return this.#readers() !== null;
   }
@@ -155,7 +155,7 @@ export class MoveWorld {
     );
   }
 
-  /** Of one node that has all groups; null: there is none. */
+  /** State readers of one node that has all groups; null if there is none. */
   #readers(): ((group: string) => StateReader) | null {
     const { nodes, groups } = this.#context;
     const node = nodes.find((one) => ['default', ...groups].every((group) => one.machine(group) !== null));

@@ -1,6 +1,6 @@
 /**
- * A client that writes and reads namespaces while they change their groups: through any node, which routes by the registry that
- * it knows, with a vector token that it carries along and keys with which it repeats what it does not know the fate of.
+ * A client that writes and reads namespaces while they change their groups: through any node, which routes by the registry that it knows,
+ * with a vector token that it carries along and idempotency keys with which it retries writes of unknown outcome.
  */
 import { assert } from '../../../lib/kernel/assert.ts';
 import { EMPTY_TOKEN, mergeTokens, REGISTRY_GROUP, type Token } from '../../../lib/contract/token.ts';
@@ -22,7 +22,7 @@ export const KEYS = ['a', 'b'] as const;
 const PATIENCE_MS = 1_500;
 const THINK_MS = 40;
 const TRIES_MAX = 40;
-/** Between two looks at a replica that is behind, or at a namespace that is changing hands. */
+/** Interval between polls of a replica that is behind, or of a namespace that is moving. */
 const HOLD_MS = 10;
 const NOBODY: Call['principal'] = {
   keyId: '',
@@ -34,7 +34,7 @@ const NOBODY: Call['principal'] = {
   expiresAtMs: null,
 };
 
-/** Cluster and lineage of these worlds, as answers name them in `X-Confman-Token`. */
+/** Cluster and lineage of these worlds, as responses name them in `X-Confman-Token`. */
 const HISTORY = 'c0c0c0c0.11110000';
 
 const NEVER = new AbortController().signal;
@@ -61,7 +61,7 @@ type Place = Pick<KeyWrite, 'namespace' | 'key'>;
 
 export class MoverClient {
   readonly #context: MoverContext;
-  /** Highest revision that this client has seen, by place: it never misses it again. */
+  /** Highest revision that this client has seen, by entry: it never misses it again. */
   readonly #seen = new Map<string, number>();
   #token: Token = EMPTY_TOKEN;
   #written = 0;
@@ -199,7 +199,7 @@ export class MoverClient {
     this.#later();
   }
 
-  /** Repeats with the same key, at whatever node, or leaves it at that. */
+  /** Retries with the same idempotency key on any node, or gives up. */
   #again(write: Attempts): void {
     const { scheduler, random, truth, active } = this.#context;
     if (write.tries < TRIES_MAX && active() && random.chance(0.97)) {
@@ -212,7 +212,7 @@ export class MoverClient {
 
   // ------------------------------------------------------------------------------------------------- reads
 
-  /** Looks until the work has an answer, for as long as the client has patience. */
+  /** Polls until `check` returns true, or the timeout has passed. */
   #until(look: () => boolean): void {
     const { scheduler } = this.#context;
     const deadlineMs = scheduler.nowMs + PATIENCE_MS;
@@ -264,7 +264,7 @@ export class MoverClient {
     });
   }
 
-  /** Shows whatever anybody was told of before it was asked for. */
+  /** Must show everything that any client had seen before the read began. */
   #linearizableRead(place: Place): void {
     const { gateway, counts, truth, name } = this.#context;
     const node = gateway();

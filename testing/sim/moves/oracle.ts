@@ -1,13 +1,13 @@
 /**
- * What has become of every write, whichever groups its namespace has been in: judged by what clients were told on the way, and
- * at the end by the histories and the ledger.
+ * What has become of every write, whichever groups its namespace has been in: checked by what clients observe, and at the end by the
+ * histories and the ledger.
  */
 import { assert } from '../../../lib/kernel/assert.ts';
 import { covers } from '../../../server/shards/range.ts';
 import type { Registry } from '../../../server/shards/registry.ts';
 import { partitionOf } from '../../../server/state/shards/partition.ts';
 
-/** One revision of a key, as a client or a replica tells it. */
+/** One revision of a key, as a client or a replica reports it. */
 export interface Told {
   readonly revision: number;
   /** Null: deleted. */
@@ -22,7 +22,7 @@ export interface KeyWrite {
   readonly value: string | null;
 }
 
-/** A group spoke for a namespace, at this index of its log. */
+/** A group served a request for a namespace, at this index of its log. */
 interface Service {
   readonly group: string;
   readonly index: number;
@@ -30,7 +30,7 @@ interface Service {
   readonly what: string;
 }
 
-/** From when to when a group kept a namespace, in indexes of its log; `end` is the first one that no longer counts. */
+/** From when to when a group owned a namespace, in indexes of its log; `end` is the first one that no longer counts. */
 interface Stretch {
   readonly group: string;
   readonly start: number;
@@ -40,7 +40,7 @@ interface Stretch {
 const placeOf = ({ namespace, key }: Pick<KeyWrite, 'namespace' | 'key'>): string => `${namespace} ${key}`;
 
 export class Oracle {
-  /** Values by place and revision, whoever was told first. */
+  /** Values by entry and revision, as they were first observed. */
   readonly #told = new Map<string, Map<number, string | null>>();
   readonly #acks = new Map<string, { readonly write: KeyWrite; readonly revision: number }>();
   readonly #never = new Set<string>();
@@ -52,12 +52,12 @@ export class Oracle {
     return this.#acks.size;
   }
 
-  /** The highest revision of a key that anybody was told of. */
+  /** The highest revision of a key that anybody has observed. */
   highest(namespace: string, key: string): number {
     return this.#highest.get(placeOf({ namespace, key })) ?? 0;
   }
 
-  /** Nobody is ever told two things of one revision. */
+  /** Records a revision, and checks that it was never observed with another value. */
   tell(at: Pick<KeyWrite, 'namespace' | 'key'>, { revision, value }: Told, by: string): void {
     const place = placeOf(at);
     const told = this.#told.get(place) ?? new Map<number, string | null>();
@@ -84,7 +84,7 @@ export class Oracle {
     this.#acks.set(scope, { write, revision });
   }
 
-  /** Certainly not done. */
+  /** Records that a write was certainly not applied. */
   refuse(scope: string): void {
     this.#never.add(scope);
   }
@@ -119,7 +119,7 @@ export class Oracle {
     this.#checkServices(registry);
   }
 
-  /** Whoever spoke for a namespace kept it, as the ledger has it: the moves that were done, and nothing of those that were not. */
+  /** Every group that served a namespace owned it, as the ledger has it: the moves that were done, and nothing of those that were not. */
   #checkServices({ ledger }: Registry): void {
     const stretches = new Map<string, readonly Stretch[]>();
     const stretchesOf = (namespace: string): readonly Stretch[] => {

@@ -1,4 +1,4 @@
-/** The engine of one life of a simulated node, as the services above it see it: waiting and deadlines are on virtual time. */
+/** The engine of one process of a simulated node, as the services above it see it: waiting and deadlines are on virtual time. */
 import {
   type Engine,
   type GroupView,
@@ -15,7 +15,7 @@ import { encodeCommand } from '../../../server/state/codec.ts';
 import type { Query, QueryName, ReadAnswer, StateIdentity, StateReader } from '../../../server/state/types.ts';
 import type { SimNode } from '../sim-node.ts';
 
-/** Between two looks at how far a replica has come. */
+/** Interval between polls of a replica's applied index. */
 const LOOK_MS = 3;
 
 export class SimEngine implements Pick<
@@ -25,23 +25,23 @@ export class SimEngine implements Pick<
   readonly #node: SimNode;
   readonly #life: ConsensusNode;
 
-  /** @param life what runs on the node now: with it everything ends that was asked of this engine */
+  /** @param consensus the node's current process. All requests to this engine end with it */
   constructor(node: SimNode, life: ConsensusNode) {
     this.#node = node;
     this.#life = life;
   }
 
-  /** The same, for what asks for a whole engine and needs no more than is here. */
+  /** This object, for callers that take an `Engine` but use only the methods here. */
   get whole(): Engine {
     return this as unknown as Engine;
   }
 
-  /** Whether this life goes on. */
+  /** Whether this process still runs. */
   get alive(): boolean {
     return this.#node.node === this.#life;
   }
 
-  /** Takes something up as a thread of the process would; when that has ended, nobody does. */
+  /** Schedules work in the process, unless it has ended. */
   #run(work: () => void, delayMs = 0): void {
     if (this.alive) this.#node.run(work, delayMs);
   }

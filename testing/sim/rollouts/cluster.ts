@@ -11,7 +11,7 @@ import type { App } from './system/fastify.ts';
 import type { Handler, Response } from './system/http.ts';
 import { Process, kernel } from './system/kernel.ts';
 
-/** The test cluster needs no majority, and every node makes a run dearer. */
+/** The test cluster needs no majority, and every node makes a run slower. */
 const NODES = ['n1', 'n2'];
 export const ENDPOINTS = NODES.map((node) => `http://${node}.invalid`);
 

@@ -13,7 +13,7 @@ const PROGRESS_MS = 30_000;
 
 export class Deployment {
   readonly service: Service;
-  /** All that there have been. */
+  /** Every pod so far, including deleted ones. */
   readonly allPods: Pod[] = [];
   readonly #network: Network;
   readonly #listener: InstanceListener;

@@ -1,4 +1,4 @@
-/** The end of a run: once the faults have stopped, whatever stands still needs a true cause, and a repair has to reach every instance. */
+/** The end of a run: once the faults have stopped, whatever is stuck needs a true cause, and a repair has to reach every instance. */
 import { REPORT_MS, SILENT_MS, planMs } from '../../../lib/contract/rollouts.ts';
 import type { Operator } from './operator.ts';
 import type { Program } from './program.ts';
@@ -94,7 +94,7 @@ export class Ending {
     for (const hold of history.holds) {
       const { kind, namespace, service, name } = hold;
       const own = this.#programs.filter(({ pod }) => pod.service.name === service);
-      // One that has had the values all along does not show that a program can still start with them.
+      // A program that has had the values all along does not show that a program can still start with them.
       const proof = own.find(
         (one) => one.isServing && one.takenMs >= (history.rolledBackMs.get(namespace) ?? 0) && !this.#lagging().includes(one),
       );

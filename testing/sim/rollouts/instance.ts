@@ -1,4 +1,4 @@
-/** One life of a pod: the real `confman run`, `confman agent` or `client.subscribe`, and the simulated program that it drives. */
+/** One process of a pod: the real `confman run`, `confman agent` or `client.subscribe`, and the simulated program that it drives. */
 import { createClient } from '../../../lib/client/create-client.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { Fetch } from '../../../lib/client/fetch.ts';
@@ -42,7 +42,7 @@ function valuesOf(valueOf: (key: string) => string | undefined): Values {
   return Object.fromEntries(ALL_KEYS.flatMap((key) => [valueOf(key) ?? []].flat().map((value) => [key, value])));
 }
 
-/** As the guides ask, it covers the time until a reload takes effect, and without a health check the start and an early crash. */
+/** As the guides require, it covers the time until a reload takes effect, and without a health check the start and an early crash. */
 export function minUptimeMs({ checked, reloadMs, startMs }: Service): number {
   return checked ? reloadMs + 2000 : startMs + 4000;
 }
@@ -135,7 +135,7 @@ export class Instance implements Link {
     this.#onExit();
   }
 
-  /** Shows the checks its reports, and what the cluster says about permits. */
+  /** Wraps `fetch` so that the checks see the instance's reports and the cluster's responses about permits. */
   #watched(fetch: Fetch): Fetch {
     let logged = '';
     return async (url, init) => {

@@ -6,7 +6,7 @@ import type { CheckResult } from './system/modules.ts';
 
 export type Values = Readonly<Record<string, string>>;
 
-/** A place in a Deployment. It keeps its name, disk and illness when its processes restart. */
+/** A slot in a Deployment. It keeps its name, disk and illness when its processes restart. */
 export interface Pod {
   readonly service: Service;
   readonly number: number;
@@ -16,7 +16,7 @@ export interface Pod {
   isIll: boolean;
   /** When something last went wrong that Confman cannot tell from a bad value: an illness began, a value did harm, or it was killed. */
   troubleMs: number;
-  /** When it was last shut down in good order. */
+  /** When it was last shut down gracefully. */
   leftMs: number;
 }
 

@@ -1,4 +1,4 @@
-/** Checks the promises about programs whenever one of them, or the replicated state, changes. The guide lists the same conditions. */
+/** Checks the guarantees about programs whenever one of them, or the replicated state, changes. The guide lists the same conditions. */
 import { unavailableLimit } from '../../../lib/contract/instances.ts';
 import { HEALTH_FAILURES_MAX, REPORT_MS, type RolloutCause, SILENT_MS, planMs } from '../../../lib/contract/rollouts.ts';
 import type { HoldRow } from '../../../server/state/types.ts';
@@ -230,7 +230,7 @@ export class Promises {
     const { name, service } = program.pod;
     if (this.#fleet.network.hadOutage(kernel().nowMs - lagMs(service) - PATIENCE_MS)) return;
     const { held: all, before } = this.#pastOf(program);
-    // One that fails with a candidate has nothing else to return to.
+    // An instance that fails with a candidate has nothing else to return to.
     if (program.isHarmed && before !== null && describe(before.values) === describe(values)) return;
     // Other values that have worked are a fix, even if they fail later.
     const digest = this.#worked.get(`${service.name} ${describe(values)}`);
@@ -250,7 +250,7 @@ export class Promises {
     const { before } = past;
     const running = program.values ?? {};
     if (this.#candidatesIn(program, values).length > 0) {
-      // One that falls ill before it is held back takes the published values without waiting.
+      // An instance that falls ill before it is held back takes the published values without waiting.
       if (program.pod.isIll && past.held.every(({ atMs }) => atMs <= this.releasedMs)) return;
       const hasWorked = program.isServing && this.#worked.has(`${service.name} ${describe(running)}`);
       // A write that has passed its check beneath one candidate is what the program ran before the next.
@@ -264,7 +264,7 @@ export class Promises {
     // A released client takes every write without waiting.
     if (service.driver === 'released' || this.#triesFix(program)) return;
     if (before === null || !program.isHarmed || this.#candidatesIn(program, running).length === 0) return;
-    // One that has waited for its permit follows a rollback, and has not rejected anything.
+    // An instance that has waited for its permit follows a rollback, and has not rejected anything.
     if (past.grantedMs > program.takenMs || this.harmOf(program.pod, before.values) !== null) return;
     const isSkipped = ([key, value]: [string, string]): boolean =>
       value !== before.values[key] &&
@@ -291,7 +291,7 @@ export class Promises {
       kernel().fail(`containment: ${value} has reached ${namesOf(tested)} of ${size} instances`);
   }
 
-  /** Those that a bad candidate has reached, without those that were shut down before a check could fail. */
+  /** The programs that a bad candidate has reached, without those that were shut down before a check could fail. */
   #tested(value: string): readonly Program[] {
     return [...(this.#reached.get(value) ?? [])].filter((program) => !program.isLeaving || program.failedChecksWith.has(value));
   }

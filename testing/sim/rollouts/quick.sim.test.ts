@@ -8,7 +8,7 @@ import { MUTANTS } from './mutants.ts';
 
 const fleet = loadFleet();
 
-test('a fleet keeps every promise under a few seeds', async () => {
+test('a fleet keeps every guarantee under a few seeds', async () => {
   const lines: string[] = [];
   const { failed } = await (await fleet).runSeeds(1, 4, (line) => void lines.push(line));
   expect(failed, `${lines.join('\n')}\nreplay: npm run sim -- --rollouts --seed N`).toEqual([]);
@@ -21,6 +21,6 @@ test('a seed gives the same run, whatever has run before', async () => {
   expect(first[0]?.traceHash).not.toBe(first[1]?.traceHash);
 });
 
-test.each(MUTANTS)('the place for "$name" exists', (mutant) => {
+test.each(MUTANTS)('the source text that "$name" replaces exists', (mutant) => {
   expect(mutate(mutant, readFileSync(join(ROOT, mutant.file), 'utf8'))).toContain(mutant.put);
 });

@@ -11,7 +11,7 @@ const UNNOTICED_MS = 25_000;
 
 const indexOf = (token = ''): number => Math.max(0, ...parseToken(token).map(({ index }) => Number(index)));
 
-/** @param index of the log, which the read has required */
+/** @param index the log index that the read required */
 export function checkRead(history: History, { program }: Instance, { headers }: Reply, values: Values, index = 0): void {
   const { name, service } = program.pod;
   const token = indexOf(headers['x-confman-token']);

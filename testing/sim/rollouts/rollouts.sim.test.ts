@@ -46,7 +46,7 @@ const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
   ],
 };
 
-test('a fleet keeps every promise while programs fail, pods are replaced, leaders change and messages get lost', async ({ annotate }) => {
+test('a fleet keeps every guarantee while programs fail, pods are replaced, leaders change and messages get lost', async ({ annotate }) => {
   const { runSeeds, explain } = await loadFleet();
   const lines: string[] = [];
   const say = (line: string): void => void lines.push(line);
@@ -59,7 +59,7 @@ test('a fleet keeps every promise while programs fail, pods are replaced, leader
   expect(Object.keys(seen)).toEqual(expect.arrayContaining([...ends, 'hold of a write']));
 });
 
-test('a fleet keeps every promise while operators act on top of a hold', async () => {
+test('a fleet keeps every guarantee while operators act on top of a hold', async () => {
   const lines: string[] = [];
   const { failed, seen } = await (await loadFleet()).runSeeds(HOLD_SEEDS_FROM, 50, (line) => void lines.push(line));
   expect(failed, lines.join('\n')).toEqual([]);
@@ -76,7 +76,7 @@ test.each(MUTANTS)('the checks notice $name', async (mutant) => {
   expect((await runSeed(mutant.seed)).alarm?.message).toMatch(mutant.alarm);
 });
 
-test('the seeds of the mutants keep every promise without them', async () => {
+test('the seeds of the mutants keep every guarantee without them', async () => {
   const { runSeed } = await loadFleet();
   for (const { seed } of MUTANTS) expect((await runSeed(seed)).alarm, `seed ${seed}`).toBeNull();
 });

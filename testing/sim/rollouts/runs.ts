@@ -6,7 +6,7 @@ export { simulate };
 
 type Say = (line: string) => void;
 
-/** The promise that an alarm is about: its first word. */
+/** The guarantee that an alarm is about: its first word. */
 const kindOf = ({ alarm }: Result): string | undefined => alarm?.message.split(':')[0];
 
 export async function runSeed(seed: number, without: readonly string[] = []): Promise<Result> {
@@ -27,7 +27,7 @@ export async function replay(seed: number, without: readonly string[], lines: nu
   return result;
 }
 
-/** Leaves out one service or step after the other, as long as the seed breaks the same promise. */
+/** Leaves out one service or step after the other, as long as the seed breaks the same guarantee. */
 export async function shrink(seed: number): Promise<readonly string[]> {
   const { services, steps } = drawScenario(seed);
   const kind = kindOf(await runSeed(seed));

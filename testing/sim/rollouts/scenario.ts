@@ -51,7 +51,7 @@ export interface Change {
   readonly harm: Harm | null;
 }
 
-/** A pod by its place among those of the service, or the next one that gets new values, `afterMs` later. */
+/** A pod by its index among those of the service, or the next one that gets new values, `afterMs` later. */
 export interface Target {
   readonly service: string;
   readonly pod: number | 'switching';

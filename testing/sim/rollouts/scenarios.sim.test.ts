@@ -22,7 +22,7 @@ function scenarioOf(steps: Readonly<Record<number, Action>>, more: Partial<Servi
 
 const oneStage = (scenario: Scenario): Scenario => ({ ...scenario, plan: { ...scenario.plan, stages: [100] } });
 
-/** Plays a scenario, which has to keep every promise. @returns the values of each start of a pod */
+/** Plays a scenario, which has to keep every guarantee. @returns the values of each start of a pod */
 async function play(scenario: Scenario): Promise<(pod: string) => readonly string[]> {
   const trace: string[] = [];
   const { alarm } = await simulate(scenario, (line) => void trace.push(line));

@@ -123,7 +123,7 @@ test('an environment that is too large leaves the program running', async () => 
   expect([(await ended).code, read('out')]).toEqual([0, 'started\n']);
 });
 
-test('an owed command survives other readers, and gets no API key', async () => {
+test('a pending command survives other readers, and gets no API key', async () => {
   const target = 't:f:test -e go && echo "key=$CONFMAN_KEY" >> out';
   expect((await cli('render -n a --once', target)).code).toBe(1);
   await cli('run -n a -- true');
@@ -134,7 +134,7 @@ test('an owed command survives other readers, and gets no API key', async () => 
   expect(read('out')).toBe('key=\n');
 });
 
-test('migrates a state file of format 1, with its time and its owed commands', async () => {
+test('migrates a state file of format 1, with its time and its pending commands', async () => {
   const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
   const settings = [{ namespace: 'a', token: null, entries: [{ key: 'v', type: 'text', value: 'old' }] }];
   const content = JSON.stringify({ savedAt: '2020-01-02T03:04:05.000Z', settings, pending: ['cat f >> out'] });

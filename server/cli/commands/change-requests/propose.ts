@@ -54,7 +54,7 @@ export function receiptText(run: Run, { namespace, number, state, version, kept,
   return `${name}: change request ${is}${flagOption(run, 'whenApproved') ? ', and will be published when approved' : ''}${order}\n`;
 }
 
-/** Whether a request that an earlier run has opened is already on the way that this run asks for. */
+/** Whether a request from an earlier run is already being published in the way that this run specifies. */
 function isUnderWay(run: Run, { whenApproved, rollout }: RequestSummary): boolean {
   if (textOption(run, 'emergency') !== undefined) return false;
   return isActive(rollout?.state) || (whenApproved !== null && !flagOption(run, 'rollout'));

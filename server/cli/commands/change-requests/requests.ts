@@ -64,7 +64,10 @@ async function send(
   });
 }
 
-/** @param vouches whether the caller answers for the content, so that an edit which they may not have read must not pass silently */
+/**
+ * @param vouches whether the caller takes responsibility for the content, so that an edit which they may not have read must not pass
+ * silently
+ */
 export function iterationOf(run: Run, { namespace, number, iteration }: ChangeRequest, vouches: boolean): number {
   const given = textOption(run, 'iteration');
   if (given !== undefined) return numberArgument(given, '--iteration', 1);

@@ -1,4 +1,4 @@
-/** An administrator erases a leaked password wherever it lies. */
+/** An administrator erases a leaked password wherever it is stored. */
 import { hash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -49,7 +49,7 @@ test("a purge discards other users' drafts on request, also of a user without ac
   expect((await api.get('/api/v1/audit?action=config.purged')).text).toContain('2 drafts discarded');
 });
 
-test('a purge tells the draft of a removed user from that of a new user with the same name', async () => {
+test('a purge distinguishes the draft of a removed user from that of a new user with the same name', async () => {
   const n = await EncryptionFixture.start();
   const { api, apis } = n.bed;
   await n.write('leaked', 'safe');

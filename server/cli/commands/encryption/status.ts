@@ -46,7 +46,7 @@ export async function untilIdle(io: Io, { client, read }: Connection): Promise<E
   for (let shown = ''; ; await delay(POLL_MS, undefined, { signal: io.interrupted })) {
     let progress;
     try {
-      // A lagging node would report `idle` for work that it has not heard of.
+      // A lagging node would report `idle` for work that it has not received yet.
       const { data } = await client.cluster.encryption({ ...read, consistency: 'linearizable' });
       if (data.phase === 'idle') return data;
       progress = progressOf(data);

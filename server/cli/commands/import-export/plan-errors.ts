@@ -1,4 +1,4 @@
-/** Turns refusals of changes into the errors of a plan: one line each, at its place in the files. */
+/** Turns refusals of changes into the errors of a plan: one line each, at its location in the files. */
 import { exitCodeOf, explain } from '../../exit.ts';
 import { type Refused, originOf } from '../../plan/source.ts';
 import type { ConfmanError } from '../../../../lib/client/errors.ts';

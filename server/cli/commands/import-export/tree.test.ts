@@ -49,7 +49,7 @@ const batches = (): readonly BatchRequest[] =>
   api.server.asked.filter(({ path }) => path.endsWith('/batch')).map(({ body }) => JSON.parse(body) as BatchRequest);
 
 describe('import', () => {
-  test('makes folders namespaces and files keys, with types by extension as far as the content keeps the promise', async () => {
+  test('makes folders namespaces and files keys, with types by extension if the content is valid for them', async () => {
     plant({
       'app/a.json': '{"a":1}',
       'app/b.yaml': 'a: 1\n',
@@ -151,7 +151,7 @@ describe('import', () => {
     expect((await confman(['import', 'tree', '--delete', '--yes'])).stderr).toContain('--delete needs a source without errors');
   });
 
-  test('says what it sees of other tools and exports', async () => {
+  test('adds notes about the files of other tools and of exports', async () => {
     plant({
       'app/bom.json': '\ufeff{"a": 1}\r\n',
       'app/db%2Furl': 'x',
@@ -186,7 +186,7 @@ describe('import', () => {
     expect(api.namespaces()).toHaveLength(0);
   });
 
-  test('asks on a terminal, and takes no for an answer', async () => {
+  test('prompts on a terminal, and stops when the user declines', async () => {
     plant({ 'app/a': '1' });
     const refused = await confman(['import', 'tree'], { terminal: true, typed: ['no'] });
     expect(refused).toMatchObject({ code: 1 });
@@ -218,7 +218,7 @@ describe('import', () => {
     expect(api.entries('app').map(({ key, value }) => `${key} ${value}`)).toEqual(['a x', 'raced 2', 'z x']);
   });
 
-  test('finds the culprit also where the node does not name it', async () => {
+  test('finds the refused operation even if the node does not name it', async () => {
     plant(Object.fromEntries(Array.from({ length: 9 }, (_, number) => [`app/${number}`, number === 6 ? 'poison' : 'x'])));
     api.intercept = ({ body, path }) =>
       path.endsWith('/batch') && body.includes('poison') ? problem('value-too-large', { detail: 'not this' }) : null;
@@ -227,7 +227,7 @@ describe('import', () => {
     expect(api.entries('app')).toHaveLength(8);
   });
 
-  test('goes on from where a lost cluster left it', async () => {
+  test('resumes an import that an outage has interrupted', async () => {
     plant(Object.fromEntries(Array.from({ length: 12 }, (_, number) => [`ns${number}/k`, 'x'])));
     let down = true;
     api.intercept = ({ path }) => (down && path.includes('ns7/batch') ? problem('storage-full') : null);
@@ -238,7 +238,7 @@ describe('import', () => {
     expect(api.namespaces().every((namespace) => api.entry(namespace, 'k')?.revision === 1)).toBe(true);
   });
 
-  test('refuses a folder that is none', async () => {
+  test('refuses a path that is not a folder', async () => {
     expect((await confman(['import', 'absent'])).code).toBe(2);
   });
 });
@@ -261,7 +261,7 @@ describe('import --from', () => {
     expect(api.entries('app')).toMatchObject([{ key: 'A', value: '1' }]);
   });
 
-  test('finds the same place for a secret of Vault by its file and by the folder of all', async () => {
+  test('maps a Vault secret to the same entry, whether its file or the whole folder is imported', async () => {
     plant({ 'shop/db.json': '{"request_id":"r","data":{"data":{"user":"u"},"metadata":{}}}', 'notes.txt': 'x' }, 'secret');
     expect((await confman(['import', '--from', 'vault', 'secret/'])).stdout).toContain('1 new');
     expect(api.entries('secret')).toMatchObject([{ key: 'shop/db/user', value: 'u' }]);
@@ -307,7 +307,7 @@ describe('export', () => {
     expect(strip(api.entries('top'))).toEqual(strip(before.top));
   });
 
-  test('is whole where two entries need one place, also on file systems that ignore case', async () => {
+  test('is complete when two entries map to one path, also on file systems that ignore case', async () => {
     for (const [namespace, key] of [
       ['case', 'Key'],
       ['case', 'key'],
@@ -329,7 +329,7 @@ describe('export', () => {
     expect(after.toSorted()).toEqual(before.toSorted());
   });
 
-  test('into the same folder takes away what is no more, and nothing else', async () => {
+  test('into the same folder removes the files of deleted entries, and nothing else', async () => {
     for (const key of ['a', 'b', 'sub/x']) api.put('app', key, '1');
     api.put('app/sub', 'y', '1');
     expect((await confman(['export', 'out'])).code).toBe(0);
@@ -358,7 +358,7 @@ describe('export', () => {
     expect([...api.entries('copy'), ...api.entries('copy/prod')].map(({ value }) => value)).toEqual(['1', '2']);
   });
 
-  test('writes into an empty folder only, unless told', async () => {
+  test('writes into an empty folder only, unless forced', async () => {
     api.put('app', 'k', 'new');
     plant({ 'app/k': 'old' }, 'out');
     expect((await confman(['export', 'out'])).code).toBe(2);

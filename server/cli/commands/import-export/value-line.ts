@@ -7,7 +7,6 @@ import { withoutComments } from '../../../../lib/values/json.ts';
 import { composeYaml } from '../../../../lib/values/yaml.ts';
 import type { Change } from '../../plan/plan.ts';
 
-/** A place in a value. */
 export interface ValuePlace {
   readonly valuePointer?: string | undefined;
   readonly line?: number | undefined;

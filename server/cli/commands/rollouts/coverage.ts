@@ -1,4 +1,4 @@
-/** Tells before and after a rollout which readers it protects. */
+/** Reports before and after a rollout which readers it protects. */
 import { gapLines, obstacleLines, serviceLines } from '../../../../lib/changes/rollout-text.ts';
 import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';

@@ -32,7 +32,7 @@ async function poll<T>({ io }: Run, progress: Progress, intervalMs: number, look
   }
 }
 
-/** @param isOwn whether this command has started the rollout. The readers of today say nothing about one that had ended before */
+/** @param isOwn whether this command has started the rollout. The current subscribers say nothing about one that had ended before */
 async function untilEnded(run: Run, connection: Connection, name: RequestName, progress: Progress, isOwn: boolean): Promise<Rollout> {
   const { client, write } = connection;
   const options = { ...write, consistency: 'linearizable', restricted: 'omit' } as const;

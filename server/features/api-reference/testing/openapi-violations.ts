@@ -1,4 +1,4 @@
-/** Checks answers against the OpenAPI document, as a program would that knows nothing else. */
+/** Checks responses against the OpenAPI document, as a program would that knows nothing else. */
 import * as z from 'zod';
 import { openapiDocument } from '../openapi.ts';
 import { routeTable } from '../../route-table.ts';
@@ -18,7 +18,7 @@ const paths = Object.keys(document.paths)
   .map((path) => ({ path, pattern: new RegExp(`^${path.replaceAll('.', '\\.').replaceAll(/\{[a-z]+\}/g, '[^/]+')}$`) }));
 const judges = new Map<string, z.ZodType>();
 
-/** Differences between a JSON answer and its description in the document; empty if there are none. */
+/** Differences between a JSON response and its description in the document; empty if there are none. */
 export function openapiViolations(method: string, address: string, status: number, json: unknown): readonly unknown[] {
   const found = paths.find(({ pattern }) => pattern.test(address.split('?')[0] ?? ''));
   const responses = document.paths[found?.path ?? '']?.[method.toLowerCase()]?.responses;

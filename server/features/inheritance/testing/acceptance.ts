@@ -44,7 +44,7 @@ export async function routesWith(caller: Caller, text: string): Promise<readonly
 
 export interface Lagging extends Caller {
   readonly client: ConfmanClient;
-  /** Holds the node back, in a group that `choice` may pick. @returns a function that lets it go on */
+  /** Pauses applying on the node, in a group that `choice` may pick. @returns a function that resumes it */
   readonly hold: (choice: number) => Promise<() => unknown>;
   readonly waiters: () => Promise<number>;
   /** Called three times between steps. */

@@ -23,7 +23,7 @@ export interface AgentPorts {
   readonly id: string;
   /** @returns null if the coordinator has not responded */
   readonly send: (batch: Batch) => Promise<BatchResponse | null>;
-  /** Whether this node hears a leader. A coordinator that does not respond is then only busy or new. */
+  /** Whether this node is in contact with a leader. A coordinator that does not respond is then only busy or new. */
   readonly hasLeader: () => boolean;
   /** Whether this node's replica has a hold that stops the switch. */
   readonly isHeld: (ask: Ask) => boolean;
@@ -197,7 +197,7 @@ export class PermitAgent {
     return true;
   }
 
-  /** Makes instances ask again whose limits have changed, as by an immediate rollback. */
+  /** Ends the requests whose limits have changed, as by an immediate rollback, so that their instances send new ones. */
   async #review(): Promise<void> {
     const bySubject = groupBy(
       [...this.#pending.values()].filter(({ state, ask }) => state !== null && isAsking(ask.status)),

@@ -136,7 +136,7 @@ test('a caller neither sees nor holds up a namespace that it may not read', asyn
   await bed.n.bed.api.post(`${bed.n.path}/restarts/release`, {});
 });
 
-test('an instance that restarts for one namespace takes a place in its others, but holds back nobody there', async () => {
+test('an instance that restarts for one namespace takes a slot in its others, but holds back nobody there', async () => {
   const [bed, other] = [await prepared(PACED), await prepared(PACED)];
   const who = 'root';
   const [first, second] = [bed.n.name, other.n.name];
@@ -154,7 +154,7 @@ test('an instance that restarts for one namespace takes a place in its others, b
   await bed.n.bed.api.post(`${bed.n.path}/restarts/release`, {});
 });
 
-test('a node that hears its leader keeps instances back while the coordinator does not respond', async () => {
+test('a node that is in contact with its leader keeps instances back while the coordinator does not respond', async () => {
   const bed = await held();
   const relay = vi.spyOn(bed.n.bed.apis.cluster.engine('n2'), 'relay').mockResolvedValue({ kind: 'timeout' });
   onTestFinished(() => relay.mockRestore());
@@ -193,7 +193,7 @@ test('a hold that began while its namespace could not be read lasts until a newe
   onTestFinished(() => checks.mockRestore());
   const passTime = async (check: () => unknown): Promise<unknown> =>
     vi.waitFor(async () => bed.until({}).then(check), { timeout: 20_000, interval: 20 });
-  // The second look for a newer write shows that the first has not ended the hold.
+  // The second check for a newer write shows that the first has not ended the hold.
   await passTime(() => expect(checks.mock.calls.filter(([, { type }]) => type === 'namespace').length).toBeGreaterThan(1));
   expect((await restarts(bed)).holds).toHaveLength(1);
   await n.bed.api.put(`${n.path}/config/a`, { value: 'fixed' });

@@ -52,7 +52,7 @@ async function claimOf(
   return [{ namespace, kind: 'write', max, timeoutMs, keys: status === 'switching' || status === 'failed' ? keys : undefined }];
 }
 
-/** Empty if the switch is not paced. Nothing is while a node of an earlier release could be the coordinator. */
+/** Empty if the switch is not paced. No switch is paced while a node of an earlier release could be the coordinator. */
 export async function claimsOf(sources: Sources, parts: readonly NamespaceSwitch[], claimant: Claimant): Promise<readonly Claim[]> {
   if (sources.engine.view(CLUSTER_GROUP).level < SERVICES_LEVEL) return [];
   // An instance that is down counts under every limit, and needs none of its own.

@@ -46,7 +46,7 @@ class Fleet {
     return [...this.states].filter(([, one]) => one === state).map(([id]) => id);
   }
 
-  /** Meanwhile the waiting instances keep asking, and the `renewing` ones renew. */
+  /** Meanwhile the waiting instances keep polling, and the `renewing` ones renew. */
   pass(ms: number, renewing: readonly number[] = []): void {
     for (const endMs = this.#nowMs + ms; this.#nowMs < endMs;) {
       this.coordinator.tick((this.#nowMs += 1000));
@@ -182,7 +182,7 @@ test('a suspended coordinator blames nobody for the silence', () => {
   expect([fleet.causes, fleet.in('granted')]).toEqual([[], [0]]);
 });
 
-test('an instance that waits in one namespace takes no place in another', () => {
+test('an instance that waits in one namespace takes no slot in another', () => {
   const fleet = new Fleet('rollback', 1);
   const [shop, shared] = [claim('rollback'), claim('rollback', 'shared')];
   fleet.say([1], 'requested', { claims: [shared, shop] });

@@ -1,7 +1,7 @@
 /**
- * Decides which instances may switch to other values, as a pure state machine: from requests, the replicated holds and the time to
- * verdicts and new holds. An instance takes a place in all its namespaces at once or in none, so none waits while it has one.
- * `ticket.ts` has the states and invariants.
+ * Decides which instances may switch to other values, as a pure state machine: from requests, the replicated holds and the time to verdicts
+ * and new holds. An instance takes a slot in all its namespaces at once or in none, so none waits while it has one. `ticket.ts` has the
+ * states and invariants.
  */
 import { unavailableLimit } from '../../../../lib/contract/instances.ts';
 import { type HoldCause, type PermitState, holdText, isAvailability } from '../../../../lib/contract/restarts.ts';
@@ -20,7 +20,7 @@ export const GRACE_MS = 10_000;
 const PER_CALLER_MAX = 100_000;
 const PROVEN_MAX = 16;
 
-/** Whether a repeated request leaves a ticket its place. */
+/** Whether a repeated request continues an existing ticket, which then keeps its position. */
 function continues(ticket: Ticket, status: Ask['status']): boolean {
   const { phase } = ticket;
   if (isAsking(status)) return isQueued(ticket) || phase === 'offered';
@@ -105,7 +105,7 @@ export class Coordinator {
         this.#move(ticket, 'overdue');
       }
     }
-    // Held instances have yet to ask a new coordinator.
+    // Held instances have yet to contact a new coordinator.
     if (nowMs < this.#openMs) for (const known of this.holds) known.usedMs = nowMs;
     for (const [agent, { atMs }] of this.#outboxes) if (nowMs - atMs >= SILENT_MS) this.#outboxes.delete(agent);
     for (const [report, atMs] of this.#failures) if (nowMs - atMs >= SILENT_MS) this.#failures.delete(report);

@@ -1,4 +1,4 @@
-/** The readers that have told this node that they run on last known good values. They repeat that, so it is kept in memory. */
+/** The clients that have reported to this node that they run on last known good values. They repeat the report, so it needs no storage. */
 import type { Failure } from '../../../../lib/contract/instances.ts';
 import { SILENT_MS } from '../../../../lib/contract/rollouts.ts';
 import type { InstanceCondition } from '../../../../lib/contract/schemas/restarts.ts';

@@ -16,7 +16,7 @@ export interface KnownHold {
   readonly keys: readonly string[];
   /** When an instance was last held back by it, or else when it became known. */
   usedMs: number;
-  /** When a candidate, or the return from one, last kept an instance from asking for its values. A new coordinator has to assume that. */
+  /** When a candidate, or the return from one, last kept an instance from requesting its values. A new coordinator has to assume that. */
   coveredMs: number | null;
   /** `recovered`: its values have worked after all. `replaced`: other values have. `outdated`: a write has changed them. */
   outcome: 'recovered' | 'replaced' | 'outdated' | null;

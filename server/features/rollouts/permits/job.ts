@@ -17,7 +17,7 @@ import type { KnownHold } from './holds.ts';
 import type { Batch, BatchResponse } from './messages.ts';
 
 const CENSUS_MS = 5000;
-/** Time for which nobody must have been held back before a hold ends by itself. An instance asks anew after every write. */
+/** Time for which nobody must have been held back before a hold ends by itself. An instance sends a new request after every write. */
 const UNUSED_MS = 10_000;
 const CHECK_MS = 1000;
 const MARKS_MAX = 10_000;
@@ -170,7 +170,7 @@ export class PermitJob {
       await this.#ports.propose(CLUSTER_GROUP, { type: 'release-restarts', holds: { namespace, service, values }, reason });
   }
 
-  /** Whether a rollback may yet uncover the held values. Instances that run a candidate in their place do not ask for them. */
+  /** Whether a rollback may yet uncover the held values. Instances that run a candidate in their place do not request them. */
   async #isCovered(known: KnownHold, nowMs: MonotonicMs): Promise<boolean> {
     const { hold, keys, coveredMs } = known;
     if (coveredMs === null || hold.kind !== 'write') return false;

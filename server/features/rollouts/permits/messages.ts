@@ -1,4 +1,4 @@
-/** What nodes and the coordinator of permits tell each other. */
+/** Messages between nodes and the coordinator of permits. */
 import type { Failure, MaxUnavailable } from '../../../../lib/contract/instances.ts';
 import type { Availability, HoldKind, PermitState, SwitchStatus } from '../../../../lib/contract/restarts.ts';
 

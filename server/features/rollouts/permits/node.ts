@@ -134,7 +134,7 @@ export class RestartNode {
     };
   }
 
-  /** The same of all nodes. */
+  /** Like `local`, for all nodes. */
   async gather(selector: Selector): Promise<Omit<Restarts, 'holds'>> {
     const engine = this.#engine;
     const others = engine.members().flatMap(({ node }) => (node === engine.nodeId ? [] : node));

@@ -1,4 +1,4 @@
-/** Routes of restarts for operators. Instances ask for permits among the routes of readers. */
+/** Routes of restarts for operators. Instances request permits through the routes of readers. */
 import * as schemas from '../../../../lib/contract/schemas/restarts.ts';
 import { readAnswer, wroteAnswer } from '../../../http/response.ts';
 import { rolloutRoute } from '../runtime.ts';

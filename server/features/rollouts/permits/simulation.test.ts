@@ -186,7 +186,7 @@ test('a failure is not lost if the instance exits during an election', async () 
   expect([world.reached, world.holds.length]).toEqual([1, 1]);
 });
 
-test('held instances ask rarely, and stay held during an outage', async () => {
+test('held instances poll rarely, and stay held during an outage', async () => {
   const world = new World(1, 'write', 0);
   start(world, 'failed');
   await vi.advanceTimersByTimeAsync(15_000);
@@ -198,7 +198,7 @@ test('held instances ask rarely, and stay held during an outage', async () => {
   expect(world.reached).toBe(1);
 });
 
-test('instances keep waiting, and ask rarely, while the leader is too busy to coordinate', async () => {
+test('instances keep waiting, and poll rarely, while the leader is too busy to coordinate', async () => {
   const world = new World(1, 'write', 0);
   world.isOverloaded = true;
   start(world, 'healthy');

@@ -1,4 +1,4 @@
-/** Clients of a cluster with several groups: they write to whichever group an old registry names, and remember every answer. */
+/** Clients of a cluster with several groups: they write to whichever group an old registry names, and remember every result. */
 import { expect } from 'vitest';
 import type { GroupWorld } from '../../../engine/testing/group-world.ts';
 import type { ProposeOutcome } from '../../../engine/types.ts';
@@ -88,7 +88,7 @@ export class Clients {
     if (result.kind === 'namespace-deleted') expect(result.entriesDeleted).toBe(deleted);
   }
 
-  /** Repeats an answered request, at whichever group keeps its namespace by now. */
+  /** Repeats a completed request, at whichever group owns its namespace by now. */
   #repeat(): void {
     const request = this.requests[this.#chance(Math.max(1, this.requests.length))];
     if (request === undefined) return;

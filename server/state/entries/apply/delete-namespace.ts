@@ -17,7 +17,7 @@ export function applyDeleteNamespace(context: ApplyContext, body: Extract<Comman
   const message = `deleted with ${count === 1 ? '1 entry' : `${count} entries`}`;
   const change = context.changeNumber();
   const deletion = { namespace, term: position.term, index: position.index, timeMs, author: context.actor.name, message, change };
-  // Entries that an earlier, unfinished deletion has yet to end do not belong to this one.
+  // Entries that an earlier, unfinished deletion has yet to delete do not belong to this one.
   const isAtOnce = change === null || (count <= context.endedAtOnceMax && context.deletions.of(namespace).length === 0);
   if (isAtOnce) {
     statements.insertTombstones.run(deletion);

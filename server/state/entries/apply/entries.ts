@@ -42,7 +42,7 @@ export function findHead(context: ApplyContext, namespace: string, key: string):
   };
 }
 
-/** The live entry, for the answer to a conflict. */
+/** The live entry, for the response to a conflict. */
 export function currentState(context: ApplyContext, key: string, head: Head): EntryState {
   const newest = must(context.statements.revisionById.get({ id: head.revisionId }), `the newest revision of ${key} is kept`);
   return {
@@ -65,7 +65,7 @@ function isAt({ group }: ApplyContext, { position, origin }: Head, version: NonN
 }
 
 /**
- * Judges `If-Match` and `If-None-Match: *` against the live entry.
+ * Evaluates `If-Match` and `If-None-Match: *` against the live entry.
  *
  * @param live entry before this operation; null if it does not exist
  * @returns the refusal with the present entry; null if the precondition holds

@@ -72,7 +72,7 @@ describe('delete-namespace', () => {
     ]);
   });
 
-  test('is one audit event that counts', () => {
+  test('writes one audit event with the number of entries', () => {
     const [event] = deleted().ask('audit', { ...ALL_AUDIT, rowsMax: 1 }).rows;
     expect(event).toMatchObject({
       id: 'default:4:0',
@@ -92,7 +92,7 @@ describe('delete-namespace', () => {
     expect(h.ask('namespace', { namespace: 'a' })?.entries).toBe(1);
   });
 
-  test('is refused where there is none, twice included', () => {
+  test('is refused for a missing or already deleted namespace', () => {
     const h = deleted();
     expect(h.outcome({ type: 'delete-namespace', namespace: 'a' })).toBe('namespace-not-found');
     expect(h.outcome(write('a', [put('k', 'v')], { createNamespace: false }))).toBe('namespace-not-found');

@@ -40,7 +40,7 @@ describe('a restore', () => {
     expect(h.value('a', 'k')).toBeUndefined();
   });
 
-  test('keeps to its precondition', () => {
+  test('checks its precondition', () => {
     const h = new Harness();
     h.run(write('a', [put('k', '1')]));
     h.run(write('a', [put('k', '2')]));

@@ -76,7 +76,7 @@ test('no command writes more rows than it is allowed, however many there are', (
 });
 
 describe('a namespace that is being swept', () => {
-  test('is gone for every reader, and told as one change', () => {
+  test('is deleted for every query, and reported as one change', () => {
     const h = filled();
     const before = h.machine.applied().index;
     const { result, position } = h.run(DELETE);
@@ -97,7 +97,7 @@ describe('a namespace that is being swept', () => {
     expect(h.ask('audit', { ...ALL_AUDIT, action: 'namespace.deleted' }).rows).toHaveLength(1);
   });
 
-  test('comes back with what is written anew alone, and its history goes on', () => {
+  test('is recreated with only the new entries, and its history continues', () => {
     const h = filled();
     h.run(DELETE);
     expect(h.outcome(write('big', [put(keyOf(7), 'new', { ifAbsent: true })]))).toBe('written');

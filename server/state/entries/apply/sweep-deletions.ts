@@ -6,7 +6,7 @@ import type { DeletionRow } from '../deletions.ts';
 import type { CommandBody, CommandResult } from '../../types.ts';
 import type { ApplyContext } from '../../apply/context.ts';
 
-/** Ends the entries from key `from` to key `to`. */
+/** Deletes the entries from key `from` to key `to`. */
 function deleteEntries({ statements }: ApplyContext, deletion: DeletionRow, from: string, to: string): void {
   const { namespace, positionTerm: term, positionIndex: index, change, timeMs, author, message } = deletion;
   statements.insertSomeTombstones.run({ namespace, from, to, term, index, change, timeMs, author, message });

@@ -65,7 +65,7 @@ describe('a put', () => {
     expect(h.ask('entry', { namespace: 'a', key: 'k' })?.type).toBe('text');
   });
 
-  test('is refused as type-changed when its value was not judged for the type it would get', () => {
+  test('is refused as type-changed when its value was not validated for the type it would get', () => {
     const h = new Harness();
     h.run(write('a', [put('k', '1', { type: 'number' })]));
     const { result } = h.run(write('a', [put('other', '1'), put('k', 'abc', { validFor: ['text'] })]));
@@ -83,7 +83,7 @@ describe('a put', () => {
 });
 
 describe('preconditions', () => {
-  test('hold for the very last change only, and a conflict answers with the current entry', () => {
+  test('hold for the very last change only, and a conflict returns the current entry', () => {
     const h = new Harness();
     h.run(write('a', [put('k', '1')]));
     h.run(write('a', [put('k', '2')], { message: 'two' }));

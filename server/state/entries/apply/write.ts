@@ -64,8 +64,8 @@ export function applyWrite(context: ApplyContext, body: WriteBody): CommandResul
   const exists = context.namespaceExists(namespace);
   if (!exists && !body.createNamespace) return { kind: 'refused', code: 'namespace-not-found' };
 
-  // The codec makes sure that the keys of a batch are distinct. Every operation can therefore be judged by the stored state, before any
-  // takes effect.
+  // The codec makes sure that the keys of a batch are distinct. Every operation can therefore be validated against the stored state, before
+  // any takes effect.
   const heads = operations.map((operation) => findHead(context, namespace, operation.key));
   for (const [ordinal, operation] of operations.entries()) {
     const refusal = judge(context, operation, heads[ordinal] ?? null, ordinal);

@@ -22,7 +22,7 @@ function sample(): Harness {
   return h;
 }
 
-test('tells which keys are deleted now, by whom and why', () => {
+test('lists which keys are deleted now, by whom and why', () => {
   const h = sample();
   expect(deleted(h)).toEqual(['c', 'd/1', 'd/2']);
   expect(h.ask('deleted', ALL).rows[0]).toMatchObject({ revision: 2, value: null, deleted: true, author: 'ann', message: 'tidied up' });
@@ -49,7 +49,7 @@ test('has pages that fit together while keys are deleted and brought back betwee
   expect(deleted(h)).toEqual(['b', 'c', 'd/2', 'e']);
 });
 
-test('looks at a bounded number of keys, and goes on where it stopped', () => {
+test('scans a bounded number of keys, and continues where it stopped', () => {
   const h = new Harness();
   const keys = Array.from({ length: DELETED_SCAN_ROWS + 20 }, (_, at) => `k${String(at).padStart(6, '0')}`);
   for (let from = 0; from < keys.length; from += 100) {

@@ -21,7 +21,7 @@ const onLiveEntry = and(
   sql`${entries.deleted} = 0`,
 );
 
-/** Answer of a single statement. */
+/** Result of a query that is a single statement. */
 export type SingleAnswer<N extends QueryName> = ReadAnswer<N> & {
   readonly guard: number;
   /** Set while deletions of namespaces are unfinished, because one of them may have deleted the entry. */

@@ -1,4 +1,4 @@
-/** Reads the kept revisions of one key. */
+/** Reads the retained revisions of one key. */
 import { and, desc, eq, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { entries, revisions } from '../schema.ts';
@@ -19,7 +19,7 @@ const NO_REVISION = Number.MAX_SAFE_INTEGER;
 export interface HistoryReader {
   readonly revision: (query: Query<'revision'>, moment: ReadPoint) => AnswerOf<'revision'>;
   readonly history: (query: Query<'history'>, moment: ReadPoint) => AnswerOf<'history'>;
-  /** Reads a kept revision without its value. */
+  /** Reads a retained revision without its value. */
   readonly header: (namespace: string, key: string, revision: number) => RevisionHeader | null;
 }
 

@@ -38,7 +38,7 @@ describe('listing entries', () => {
     expect(keys(h, { prefix: 'db/', after: 'aa' })).toEqual(['db/url', 'db/user']);
   });
 
-  test('cuts a page by rows and by bytes, never to nothing', () => {
+  test('limits a page by rows and by bytes, but returns at least one row', () => {
     const h = new Harness();
     h.run(write('a', [put('a', 'x'.repeat(5000)), put('b', 'x'.repeat(5000)), put('c', 'x')]));
     expect([keys(h, { rowsMax: 2 }), list(h, { rowsMax: 2 }).more]).toEqual([['a', 'b'], true]);
@@ -48,7 +48,7 @@ describe('listing entries', () => {
     expect(keys(h, { bytesMax: 6000, values: false })).toEqual(['a', 'b', 'c']);
   });
 
-  test('leaves values out when told so', () => {
+  test('leaves values out on request', () => {
     const h = new Harness();
     h.run(write('a', [put('k', 'v')]));
     const [row] = list(h, { values: false }).rows;
@@ -56,7 +56,7 @@ describe('listing entries', () => {
     expect(row).not.toHaveProperty('value');
   });
 
-  test('tells an empty namespace from none', () => {
+  test('distinguishes an empty namespace from a missing one', () => {
     const h = new Harness();
     h.run({ type: 'put-namespace', namespace: 'a', description: '', owner: '' });
     expect(list(h)).toEqual({ rows: [], more: false, asOfGone: false, namespaceExists: true });
@@ -96,7 +96,7 @@ describe('pages of one listing', () => {
     expect(keys(h)).toEqual([]);
   });
 
-  test('say so when retention has taken what they need, and only where they need it', () => {
+  test('report when a revision that they need has expired, and only then', () => {
     const h = new Harness();
     h.run(write('a', [put('hot', '1'), put('calm', '1'), put('even', '1')]));
     h.run(write('b', [put('calm', '1')]));
@@ -111,7 +111,7 @@ describe('pages of one listing', () => {
     expect(list(h, { asOf: h.machine.applied().index })).toMatchObject({ asOfGone: false });
   });
 
-  test('do not take a key that is younger than the listing for one that retention took', () => {
+  test('do not mistake a key that is newer than the listing for an expired one', () => {
     const h = new Harness();
     h.run(write('a', [put('k', '1')]));
     h.run(write('a', [put('young', '1')]));
@@ -193,7 +193,7 @@ describe('namespaces', () => {
     expect(names({ scope: [] })).toEqual([[], false]);
   });
 
-  test('tell when an entry last changed, deletions included, once the cluster counts changes', () => {
+  test('report when an entry last changed, deletions included, once the cluster counts changes', () => {
     const h = new Harness();
     const changed = (): number | null | undefined => h.ask('namespace', { namespace: 'a' })?.changedMs;
     h.run(write('a', [put('k', 'v')]));

@@ -22,7 +22,7 @@ const p = sql.placeholder;
 
 /**
  * First index at which this group's states contain a row as it is: that of its position, or 0 if it came from another group. States from
- * before the group kept the namespace cannot be queried.
+ * before the group owned the namespace cannot be queried.
  */
 export const entryIndex = sql`iif(${entries.origin} IS NULL, ${entries.positionIndex}, 0)`;
 
@@ -41,7 +41,7 @@ export function upTo(range: KeyRange, key: string): KeyRange {
   return { from: range.from, to: `${key}\0` };
 }
 
-/** Id of the newest kept revision at or below `asOf`, for a row of `entries`. */
+/** Id of the newest retained revision at or below `asOf`, for a row of `entries`. */
 export const revisionIdAsOf = sql`(SELECT r.id FROM revisions r WHERE r.namespace = ${entries.namespace} AND r.key = ${entries.key}
   AND iif(r.origin IS NULL, r.position_index, 0) <= ${p('asOf')} ORDER BY r.revision DESC LIMIT 1)`;
 
@@ -50,7 +50,7 @@ export function inRange(): SQL | undefined {
   return and(eq(entries.namespace, p('namespace')), sql`${entries.key} >= ${p('from')}`, sql`${entries.key} < ${p('to')}`);
 }
 
-/** Condition for entries that the deletion of their namespace has not ended (`Deletions.floorOf`). */
+/** Condition for entries that the deletion of their namespace does not cover (`Deletions.floorOf`). */
 const isAboveFloor = sql`coalesce(${entries.lastChange}, 0) >= ${p('floor')}`;
 /** Condition for keys that were written after the deletion of their namespace. */
 const isAmong = sql`${entries.key} IN (SELECT value FROM json_each(${p('among')}))`;
@@ -148,7 +148,7 @@ export function prepareEntryScan(connection: Connection): EntryScan {
   };
 }
 
-/** `asOf` if it makes a difference; null if the present state gives the same answer. */
+/** `asOf` if it makes a difference; null if the present state gives the same result. */
 export function effectiveAsOf(asOf: number | null, moment: ReadPoint): number | null {
   return asOf === null || asOf >= moment.applied.index ? null : asOf;
 }

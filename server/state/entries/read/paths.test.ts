@@ -77,7 +77,7 @@ test('of two entries with one path the first that was named is found', () => {
   expect(ask(h, { names }).rows[0]?.value).toBe('of shop');
 });
 
-test('what does not fit into an answer gives none of it', () => {
+test('returns no rows if the result would be too large', () => {
   const everything = { asks: [{ prefix: '', values: true }], scope: null, bytesMax: 700 };
   expect(tree().ask('paths', everything)).toEqual({ answers: [], isTooLarge: true });
 });

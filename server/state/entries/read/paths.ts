@@ -1,7 +1,7 @@
 /**
  * Reads entries by their path (namespace, `/`, key) for Consul's protocol, with the numbers of the changes that created and last changed
- * them, and the greatest number within the question, deletions included. Deleted namespaces count as well, because a client that waits
- * there must never see the number fall.
+ * them, and the greatest number within the lookup, deletions included. Deleted namespaces count as well, because a client that waits there
+ * must never see the number fall.
  */
 import { and, asc, eq, sql } from 'drizzle-orm';
 import { namespacesAbove, rangeWithin } from '../../../../lib/contract/paths.ts';
@@ -47,7 +47,7 @@ function prepareStatements({ sqlite, db }: Connection) {
 
 type LivePath = ReturnType<ReturnType<typeof prepareStatements>['live']['all']>[number];
 
-/** Collects the entries of one query, and counts their bytes. */
+/** Counts the bytes that the result of one query may still take. */
 class Budget {
   #left: number;
   constructor(bytesMax: number) {
@@ -109,7 +109,7 @@ export function preparePaths(
 
   /**
    * Finds the first of several entries that exists. The missing ones before it count for the index too: if one of them comes back, the
-   * answer changes.
+   * result changes.
    */
   const firstOf = (names: Extract<PathAsk, { names: unknown }>['names'], moment: ReadPoint, budget: Budget): PathAnswer => {
     const indexes: { namespace: string; index: number }[] = [];

@@ -52,10 +52,10 @@ export interface RevisionHeader {
   readonly bytes: number | null;
 }
 
-/** Rough size of a row in an answer besides its value. */
+/** Rough size of a row in a result besides its value. */
 const ROW_BYTES = 300;
 
-/** Size of a row in an answer, for `bytesMax`. */
+/** Size of a row in a result, for `bytesMax`. */
 export function answerBytes(row: Pick<RevisionHeader, 'key' | 'message' | 'description' | 'bytes'>, withValue: boolean): number {
   return ROW_BYTES + row.key.length + row.message.length + (row.description?.length ?? 0) + (withValue ? (row.bytes ?? 0) : 0);
 }

@@ -56,7 +56,7 @@ describe('search', () => {
     expect(search(h, { search: 'mysql' })).toMatchObject({ rows: [{ value: 'mysql' }], more: false, next: null, asOfGone: false });
   });
 
-  test('keeps to scope, key prefix and namespace prefix', () => {
+  test('filters by scope, key prefix and namespace prefix', () => {
     const h = sample();
     expect(found(h, { scope: ['teams/a'] })).toEqual(['teams/a db/url', 'teams/a host', 'teams/a zone']);
     expect(found(h, { prefix: 'db/' })).toEqual(['ops db/user', 'teams/a db/url', 'teams/ab db/url']);

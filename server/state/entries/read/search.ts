@@ -86,7 +86,7 @@ class Search {
     this.gone = this.#asOf !== null && moment.ownership.hasChangedSince(this.#asOf);
   }
 
-  /** Place to continue from; null before the first entry was read. */
+  /** Entry to continue from; null before the first entry was read. */
   get seen(): Place | null {
     return this.#seen;
   }
@@ -103,7 +103,7 @@ class Search {
         from = `${namespace}\0`;
         continue;
       }
-      // Without a key, the place is before all keys of this namespace.
+      // Without a key, the cursor is before all keys of this namespace.
       if (this.#scanRows-- <= 0) {
         if (this.#seen?.namespace !== namespace) this.#seen = { namespace, key: '' };
         return false;
@@ -203,7 +203,7 @@ export function searchEntries(tools: SearchTools, query: Query<'search'>, moment
   for (const range of ranges) {
     if (after !== null && range.to !== null && range.to <= after.namespace) continue;
     let isThrough = search.range(range);
-    // Without the index, a frequent or short text is usually found within a few more portions.
+    // Without the index, a frequent or short text is usually found within a few more scans.
     for (let again = 0; !isThrough && search.rows.length === 0 && again < patience; again += 1) {
       search.renew();
       isThrough = search.range(range);

@@ -1,6 +1,6 @@
 /**
- * Finds keys that were written in a namespace after its deletion, while its old entries are still being ended. A list then reads only
- * these, instead of hundreds of thousands of ended entries.
+ * Finds keys that were written in a namespace after its deletion, while its old entries are still being swept. A list then reads only
+ * these, instead of hundreds of thousands of deleted entries.
  */
 import { and, asc, gt, isNotNull, sql } from 'drizzle-orm';
 import type { Connection } from '../../database.ts';
@@ -53,7 +53,7 @@ export function prepareWrittenSince({ sqlite, db }: Connection): WrittenSince {
   };
 }
 
-/** Queries these keys in parts until there are `rows` answers. `ask` gets the keys as JSON. */
+/** Queries these keys in parts until there are `rows` results. `ask` gets the keys as JSON. */
 export function pageAmong<R>(keys: readonly Buffer[], from: string, rows: number, ask: (keys: string) => readonly R[]): readonly R[] {
   const found: R[] = [];
   const start = Buffer.from(from);

@@ -1,6 +1,6 @@
 /**
  * Documents, and the epoch of the rules: the log index in `default` of the last change of a document or revocation of a key. Applying a
- * command only compares epochs. The proposer judges what the documents say.
+ * command only compares epochs. The proposer evaluates the documents.
  */
 import { WEBHOOKS_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import type { AuditAction } from '../../../../lib/contract/model.ts';
@@ -10,7 +10,7 @@ import type { ApplyContext } from '../../apply/context.ts';
 type PutDocument = Extract<PeopleCommandBody, { type: 'put-document' }>;
 
 /**
- * Refuses commands from now on that were judged by an older epoch. The epoch never falls.
+ * Refuses commands from now on that were validated under an older epoch. The epoch never falls.
  *
  * @param restricts whether the rules have restricted values. From the first time on, every epoch guards reads too
  */
@@ -63,7 +63,7 @@ export function applyPutDocument(context: ApplyContext, body: PutDocument): Comm
   });
   if (kind === 'webhook' && content === null) statements.dropWebhookProgress.run({ name });
   changeRules(context, body.restricts);
-  // The event of a policy belongs to its namespace, and is visible with it. Names of other documents are no namespaces.
+  // The event of a policy belongs to its namespace, and is visible with it. Names of other documents are not namespaces.
   const subject = kind === 'policy' ? { namespace: name === '' ? undefined : name, message } : { message: labelOf(name, message) };
   context.audit({ action: actionOf(body), ...subject, oldRevision: revision === 1 ? null : revision - 1, newRevision: revision });
   return { kind: 'document', revision, epoch: position.index };

@@ -14,7 +14,7 @@ function revoke(id: string): CommandBody {
 }
 
 describe('create-key', () => {
-  test('stores name, role, scope and hash, and answers without the hash', () => {
+  test('stores name, role, scope and hash, and returns the key without the hash', () => {
     const h = new Harness();
     const { result } = h.run(createKey('k2', { role: 'editor', scope: ['teams/a'], expiresAtMs: START_MS + 1000 }));
     const key = {
@@ -55,7 +55,7 @@ describe('revoke-key', () => {
     expect(h.outcome(revoke('k9'))).toBe('key-not-found');
   });
 
-  test('never takes the last key that can administer everything', () => {
+  test('never revokes the last key that can administer everything', () => {
     const h = new Harness();
     h.run(createKey('k1'));
     h.run(createKey('editor', { role: 'editor' }));
@@ -70,7 +70,7 @@ describe('revoke-key', () => {
   });
 });
 
-test('from level 3 on the last key that does not expire stays, whatever others there are for a while', () => {
+test('from level 3 on the last key that does not expire stays, even if there are expiring ones', () => {
   for (const level of [2, 3]) {
     const h = new Harness();
     h.run({ type: 'raise-level', level });
@@ -83,7 +83,7 @@ test('from level 3 on the last key that does not expire stays, whatever others t
 });
 
 describe('revoke-key, when no key can administer everything any more', () => {
-  test('revokes what could not either', () => {
+  test('revokes a key that could not administer the cluster either', () => {
     const h = new Harness();
     h.run(createKey('k1', { expiresAtMs: START_MS + 3 }));
     h.run(createKey('scoped', { scope: ['teams'] }));
@@ -93,7 +93,7 @@ describe('revoke-key, when no key can administer everything any more', () => {
 });
 
 describe('touch-keys', () => {
-  test('moves the last use forward only, passes over unknown keys, and is no event', () => {
+  test('moves the last use forward only, skips unknown keys, and writes no event', () => {
     const h = new Harness();
     h.run(createKey('k1'));
     const events = h.auditActions().length;
@@ -112,7 +112,7 @@ describe('touch-keys', () => {
 });
 
 describe('seed', () => {
-  test('makes the first admin key of a cluster, and nothing where any key is', () => {
+  test('creates the first admin key of a cluster, and does nothing if any key exists', () => {
     const h = new Harness();
     const seed = (keyId: string): CommandBody => ({ type: 'seed', keyId, name: 'first', secretHash: `hash-${keyId}` });
     expect(h.run(seed('k1')).result).toEqual({ kind: 'done' });

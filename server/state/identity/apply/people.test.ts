@@ -60,7 +60,7 @@ describe('a document', () => {
 });
 
 describe('a check', () => {
-  test('holds a write to the version of another key, and changes nothing itself', () => {
+  test('makes a write conditional on the version of another key, and changes nothing itself', () => {
     const h = risen();
     const check = { op: 'check', key: 'k', ifMatch: { term: 1, index: 1 } } as const;
     expect(run(h, write('old', [check, put('other', '1')])).result).toMatchObject({ kind: 'written', changes: [{ op: 'put' }] });
@@ -76,8 +76,8 @@ describe('a check', () => {
   });
 });
 
-describe('the guard', () => {
-  test('refuses changes of namespaces that were judged by rules which are over, and remembers no answer to them', () => {
+describe('the rules epoch', () => {
+  test('refuses changes of namespaces that were validated under outdated rules, and records no result for them', () => {
     const h = risen();
     run(h, { type: 'guard', epoch: 9 });
     run(h, { type: 'guard', epoch: 7 });
@@ -87,7 +87,7 @@ describe('the guard', () => {
     expect(run(h, { type: 'delete-namespace', namespace: 'old' }).result).toEqual(refused);
     expect(h.run(write('old', [put('k', '2')])).result).toEqual(refused);
     expect(run(h, write('old', [put('k', '2')]), { idempotency, epoch: 9 }).result).toMatchObject({ kind: 'written' });
-    // A repeated request gets its first answer, whatever rules are in force now.
+    // A repeated request gets its first result, whatever rules are in force now.
     run(h, { type: 'guard', epoch: 11 });
     expect(run(h, write('old', [put('k', '2')]), { idempotency, epoch: 9 }).replayed).toBe(true);
   });
@@ -115,7 +115,7 @@ describe('a person', () => {
     claims: '{"groups":["a"]}',
   });
 
-  test('is who the provider said last, and their sessions end when somebody says so', () => {
+  test("has the provider's latest data, and their sessions can be ended", () => {
     const h = risen();
     run(h, signIn('Eve'));
     const { result } = run(h, signIn('Eve Adams'));

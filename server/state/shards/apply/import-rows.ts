@@ -1,6 +1,6 @@
 /**
- * Writes rows of a range that this group is receiving, with the revisions and versions that they had in the giving group, and without
- * events of their own. No reader sees them before this group keeps the range.
+ * Writes rows of a range that this group is receiving, with the revisions and versions that they had in the source group, and without
+ * events of their own. No reader sees them before this group owns the range.
  */
 import {
   type ImportRow,
@@ -40,8 +40,8 @@ function importRevision(context: ApplyContext, row: RevisionImport): void {
   const at = { namespace, key };
   const head = statements.head.get(at);
   if (head !== undefined && head.revision >= revision) return;
-  // Revisions may be missing, because they have expired in the giving group, or because this group had the range before. Only the revisions
-  // after the gap count as kept.
+  // Revisions may be missing, because they have expired in the source group, or because this group had the range before. Only the revisions
+  // after the gap count as retained.
   const follows = head !== undefined && revision === head.revision + 1;
   if (!follows) dropBelow(context, at, revision);
   statements.dropRevision.run({ ...at, revision });

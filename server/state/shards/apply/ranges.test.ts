@@ -32,7 +32,7 @@ function giver(): Harness {
   return h;
 }
 
-/** Makes a group that keeps nothing yet. */
+/** Makes a group that owns nothing yet. */
 function taker(): Harness {
   const create = { ...GENESIS, identity: { ...GENESIS.identity, group: 'g1' } };
   const h = new Harness(SqliteStateMachine.open(':memory:', { create }));
@@ -40,7 +40,7 @@ function taker(): Harness {
   return h;
 }
 
-/** Returns the rows that the giving group copies after a cursor. */
+/** Returns the rows that the source group copies after a cursor. */
 function rowsOf(h: Harness, cursor: MoveCursor | null): { readonly rows: readonly ImportRow[]; readonly cursor: MoveCursor } {
   const page = h.ask('rangeRows', { range: RANGE, cursor, bytesMax: 1e6 });
   expect([page.done, page.lost]).toEqual([true, false]);
@@ -55,7 +55,7 @@ const own = (h: Harness, cursor: MoveCursor): MoveRecord | null =>
   step(h, { type: 'own-range', move: MOVE, cursor, fromFinalIndex: 9, guard: 0 });
 const voided = (h: Harness): MoveRecord | null => step(h, { type: 'void-range', move: MOVE, range: RANGE });
 
-describe('in the group that takes, a move', () => {
+describe('in the target group, a move', () => {
   test('is owned only where the copy has come as far as its driver says', () => {
     const h = taker();
     importing(h, null, HALF);
@@ -66,7 +66,7 @@ describe('in the group that takes, a move', () => {
     expect(h.outcome(write('team/a', [put('k', 'v')]))).toBe('written');
   });
 
-  test('takes rows only behind those that it has, once', () => {
+  test('imports only rows after its cursor, and only once', () => {
     const h = taker();
     importing(h, null, HALF);
     expect(importing(h, null, WHOLE)?.cursor).toEqual(HALF);
@@ -91,7 +91,7 @@ describe('in the group that takes, a move', () => {
     expect(importing(third, null, WHOLE)?.state).toBe('voided');
   });
 
-  test('brings what was there: values, counts and versions, unseen until it is owned, and no event ever', () => {
+  test('copies values, counts and versions, hides them until the range is owned, and copies no events', () => {
     const from = giver();
     from.run(write('team/a', [put('k', 'old'), put('gone', 'x')]));
     from.run(write('team/a', [put('k', 'new')]));
@@ -120,11 +120,11 @@ describe('in the group that takes, a move', () => {
   });
 });
 
-describe('in the group that gives, a fence', () => {
+describe('in the source group, a fence', () => {
   const fence = (h: Harness): MoveRecord | null => step(h, { type: 'fence-range', move: MOVE, range: RANGE });
   const lift = (h: Harness, unfenced = false): MoveRecord | null => step(h, { type: 'lift-fence', move: MOVE, range: RANGE, unfenced });
 
-  test('refuses writes and reads of its range, and nothing else; lifted, it never was', () => {
+  test('refuses writes and reads of its range, and nothing else; once lifted, it has no effect', () => {
     const h = giver();
     h.run(write('team/a', [put('k', 'v')]));
     expect(fence(h)?.index).toBe(h.log.index);
@@ -137,7 +137,7 @@ describe('in the group that gives, a fence', () => {
     expect(h.outcome(write('team/a', [put('k', 'later')]))).toBe('written');
   });
 
-  test('is not put up any more once it was called off, and not called off unseen', () => {
+  test('is not set after it was cancelled, and not cancelled by a driver that has not seen it', () => {
     const before = giver();
     lift(before, true);
     expect(fence(before)?.state).toBe('lifted');
@@ -148,7 +148,7 @@ describe('in the group that gives, a fence', () => {
     expect(lift(after, true)?.state).toBe('fenced');
   });
 
-  test('lets entries go in portions, and keeps their audit', () => {
+  test('removes entries in batches, and keeps their audit events', () => {
     const h = giver();
     for (let at = 0; at < 5; at += 1) h.run(write(`team/${at}`, [put('k', 'v')]));
     fence(h);
@@ -200,13 +200,13 @@ describe('the record of a request', () => {
       .ask('rangeRows', { range: [{ prefix, except: [], partitions: null }], cursor: null, bytesMax: 1e6 })
       .rows.flatMap((row) => (row.kind === 'record' ? [[row.scope, row.namespace]] : []));
 
-  test('is made at level 1 as the first program makes it, which knows no namespace of it, and goes along with every move', () => {
+  test('has no namespace at level 1, as in the first release, and is copied by every move', () => {
     const h = giver();
     h.run(write('team/a', [put('k', 'v')]), { idempotency: { scope: 's', request: 'r' } });
     expect([records(h, 'team'), records(h, 'other')]).toEqual([[['s', null]], [['s', null]]]);
   });
 
-  test('tells its namespace from level 2 on, and goes along with that only', () => {
+  test('has its namespace from level 2 on, and moves only with that', () => {
     const h = giver();
     run(h, write('team/a', [put('k', 'v')]), { scope: 's', request: 'r' });
     expect([records(h, 'team'), records(h, 'other')]).toEqual([[['s', 'team/a']], []]);

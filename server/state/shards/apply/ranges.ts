@@ -1,6 +1,6 @@
 /**
  * Applies the steps of a move in one of its two groups. The first decision on a move stays: a late or repeated step changes nothing, and
- * its answer contains the decision.
+ * its result contains the decision.
  */
 import type { AuditAction } from '../../../../lib/contract/model.ts';
 import type { MoveRecord } from '../../../shards/import.ts';
@@ -27,7 +27,7 @@ function answer(context: ApplyContext, move: string, more = false): CommandResul
   return { kind: 'range', record: row === undefined ? null : { ...recordOf(row), ...told }, more };
 }
 
-/** Records a decision on a move. From then on the group keeps the namespaces that follow from it. */
+/** Records a decision on a move. From then on the group owns the namespaces that follow from it. */
 function decide(
   context: ApplyContext,
   { move, range }: { readonly move: string; readonly range: ShardRange | null },
@@ -44,7 +44,7 @@ function decide(
 }
 
 function fence(context: ApplyContext, { move, range }: Body<'fence-range'>): CommandResult {
-  // The range would stay fenced until an unfinished deletion has ended all its entries, so the driver has to try again later.
+  // The range would stay fenced until an unfinished deletion has deleted all its entries, so the driver has to try again later.
   const isBusy = context.deletions.rows.some(({ namespace }) => covers(range, namespace, () => partitionOf(namespace)));
   if (find(context, move) === undefined && !isBusy) decide(context, { move, range }, 'fenced', 'range.fenced');
   return answer(context, move);
@@ -69,7 +69,7 @@ function importRows(context: ApplyContext, body: Body<'import-rows'>): CommandRe
   if (row !== undefined && row.state !== 'importing') return answer(context, move);
   if ((row?.cursor ?? null) !== (before === null ? null : JSON.stringify(before))) return answer(context, move);
   if (row === undefined && statements.moveRows.all().some((other) => isInTheWay(other, range))) return answer(context, move);
-  // Rows of a namespace that this group keeps are never overwritten. A move that would do so was planned wrongly.
+  // Rows of a namespace that this group owns are never overwritten. A move that would do so was planned wrongly.
   if (rows.some(({ kind, namespace }) => kind !== 'record' && namespace !== null && context.keeps(namespace))) return answer(context, move);
   if (row === undefined) decide(context, { move, range }, 'importing', null);
   for (const one of rows) importRow(context, one);

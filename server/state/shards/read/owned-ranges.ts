@@ -1,4 +1,4 @@
-/** Which namespaces the group keeps in the state that is read. */
+/** Which namespaces the group owns in the state that is read. */
 import { asc } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import type { Ownership } from '../../../shards/ownership.ts';
@@ -6,7 +6,7 @@ import { ownershipOf, recordOf } from '../move-rows.ts';
 import { moves } from '../schema.ts';
 import type { AnswerOf, Query, QueryName } from '../../types.ts';
 
-/** Caches the set of namespaces that the group keeps. It is valid while the index of its last change stays the same. */
+/** Caches the set of namespaces that the group owns. It is valid while the index of its last change stays the same. */
 export class OwnedRanges {
   readonly #group: string;
   readonly #rows: () => readonly (typeof moves.$inferSelect)[];
@@ -45,7 +45,7 @@ export class OwnedRanges {
 /** Queries about exactly one namespace. */
 type NamespaceQuery = { [N in QueryName]: Query<N> extends { readonly namespace: string } ? N : never }[QueryName];
 
-/** Empty answers for queries on a namespace that the group does not keep. No conclusion may be drawn from them. */
+/** Empty results for queries on a namespace that the group does not own. No conclusion may be drawn from them. */
 const NOTHING: { readonly [N in QueryName]?: AnswerOf<N> } & Readonly<Record<NamespaceQuery, unknown>> = {
   entry: null,
   entryType: null,
@@ -65,7 +65,7 @@ const NOTHING: { readonly [N in QueryName]?: AnswerOf<N> } & Readonly<Record<Nam
 };
 
 /**
- * Answer to a query on one namespace that the group does not keep.
+ * Result of a query on one namespace that the group does not own.
  *
  * @returns undefined for every other query
  */

@@ -40,7 +40,7 @@ export class Kernel {
   /** The process of the simulation itself, which never ends. */
   readonly world: Process;
   current: Process;
-  /** The first broken promise. It is not thrown, because the code under test might catch it. */
+  /** The first violated guarantee. It is not thrown, because the code under test might catch it. */
   alarm: Error | null = null;
   readonly #trace: ((line: string) => void) | undefined;
 
@@ -59,7 +59,7 @@ export class Kernel {
     return this.scheduler.nowMs;
   }
 
-  /** @returns what cancels it */
+  /** @returns a function that cancels the event */
   after(ms: number, owner: Process, run: () => void): () => void {
     return this.scheduler.after(Math.ceil(ms), owner, () => {
       this.current = owner;

@@ -322,7 +322,7 @@ test('restricted values need the reveal permission, or are left out', async () =
   ]);
 });
 
-test('waiters are bounded, leave with their clients, and are told of a shutdown', async () => {
+test('waiters are bounded, leave with their clients, and are notified of a shutdown', async () => {
   const { get, waiting, stop } = await start();
   const path = `/v1/kv/shop/prod/v?index=${(await get('/v1/kv/shop/prod/v')).headers['x-consul-index']}`;
   const last = get(path);

@@ -162,7 +162,7 @@ export async function agent(run: Run, texts: readonly string[]): Promise<number>
       });
     });
   } finally {
-    // Waiting requests are told that the agent stops.
+    // Waiting requests are notified that the agent stops.
     served.waits.stop();
     await nextTurn();
     for (const listener of listeners) listener.close();

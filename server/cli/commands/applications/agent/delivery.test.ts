@@ -53,7 +53,7 @@ test('by default, only its rollout limits the wait for a candidate, and its publ
   expect([onEnd.mock.calls, served.delivery.owedSinceMs()]).toEqual([[[[]]], Infinity]);
 });
 
-test('long polls end early only while a value is owed, and then once a second', async () => {
+test('long polls end early only while a value is unfetched, and then once a second', async () => {
   const first = state({ v: '1' });
   served.show([first]);
   served.delivery.gotKey(first, 'v');
@@ -85,7 +85,7 @@ test.each(['v', 'w'])('a further write to %s does not prolong the wait for an ap
   expect(await missedAfter(1)).toEqual([]);
 });
 
-test('a paced write beneath a candidate is waited for, and then written off', async () => {
+test('a paced write beneath a candidate is waited for, and then given up on', async () => {
   const first = { ...state({ v: 'good', w: '1' }), pacedChanges: 0 };
   const candidate = state({ v: 'better', w: '1' }, first);
   served.show([candidate]);

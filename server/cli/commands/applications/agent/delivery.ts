@@ -77,7 +77,7 @@ export class Delivery {
     this.#alarm?.wake();
   }
 
-  /** A candidate's values are always owed, and published ones if the application has read their keys before. */
+  /** A candidate's values always have to be fetched, and published ones if the application has read their keys before. */
   #owe(before: Snapshot, after: Snapshot): void {
     if (before === after) return;
     const reading = this.#of(after);
@@ -126,8 +126,8 @@ export class Delivery {
   }
 
   /**
-   * Waits until nothing is owed, or the time for one value is up. Published values are then written off. While a candidate is served, only
-   * paced ones are waited for, because no health check runs meanwhile and the candidate may have killed the application.
+   * Waits until everything is fetched, or the time for one value is up. Published values are then no longer waited for. While a candidate
+   * is served, only paced ones are waited for, because no health check runs meanwhile and the candidate may have killed the application.
    *
    * @param isInFile whether a key reaches the application through a template
    * @param onLate gets the keys, once, if the application does not fetch them promptly while a candidate is served

@@ -89,7 +89,7 @@ export class Rest {
     return state instanceof Promise ? state.then(reply) : reply(state);
   }
 
-  /** The headers of an error that no state has decided. */
+  /** The version headers for an error that does not come from reading a particular state. */
   position(): readonly string[] {
     const state = this.#served.now(this.#served.namespaces[0] ?? '');
     return state === null ? [] : this.#position(this.#served.confirmed(state));
@@ -190,7 +190,7 @@ export class Rest {
       const before = served.snapshots;
       const state = await served.read(namespace, consistency, gone);
       const { body, contentType, etag } = this.#document(state.snapshot, query);
-      // A caller that names the document has fetched it too.
+      // A caller that sends the document's ETag already has its values.
       if (request.method === 'GET' && known?.trim() !== '*') served.delivery.gotPrefix(state.snapshot, '');
       const headers = [...this.#headers(state), 'etag', etag, ...(waitMs === 0 ? [] : ['preference-applied', `wait=${waitMs / 1000}`])];
       if (!isUnchanged(known, etag)) return { status: 200, headers: [...headers, 'content-type', contentType], body };

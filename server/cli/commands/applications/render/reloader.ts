@@ -47,7 +47,7 @@ export class Reloader {
     return this.#holdsCandidate;
   }
 
-  /** Writes what has changed, and runs each owed command once. @returns the first fault */
+  /** Writes what has changed, and runs each pending command once. @returns the first failure */
   async attempt(desired: Desired, superseded?: AbortSignal): Promise<Fault | null> {
     const attempt = this.#busy.then(async () =>
       superseded?.aborted === true ? null : ((await this.#write(desired)) ?? this.#run(desired, superseded)),
@@ -66,7 +66,7 @@ export class Reloader {
           await print(target.text);
           continue;
         }
-        // The debt is recorded first, so that the command runs at the next start if this process dies.
+        // The command is recorded as pending first, so that it runs at the next start if this process dies.
         for (const command of this.#commandsOf(target)) {
           saved.setOwed(target.file, command, true);
           this.#owed.add(command);

@@ -1,4 +1,4 @@
-/** The files of `run` and `render`: the client's last known good state, and markers for commands that are still owed. */
+/** The files of `run` and `render`: the client's last known good state, and markers for commands that still have to run. */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -102,7 +102,7 @@ export class SavedState implements AnswerCache {
     return this.#path !== null && [file, null].some((owner) => existsSync(this.#marker(owner, command)));
   }
 
-  /** Each debt is an empty file of its own, so no other process overwrites it. @param file null if unknown */
+  /** Each pending command has an empty marker file of its own, so no other process overwrites it. @param file null if unknown */
   setOwed(file: string | null, command: string, owed: boolean): void {
     if (this.#path === null) return;
     try {
@@ -123,7 +123,7 @@ export class SavedState implements AnswerCache {
     if (scope !== sha256(this.#options.scope) || checksum !== sha256(content)) return [];
     const { savedAt, settings, pending } = JSON.parse(content) as Format1;
     for (const command of pending) this.setOwed(null, command, true);
-    // The file is rewritten, so that its commands do not become owed a second time.
+    // The file is rewritten, so that its commands do not become pending a second time.
     this.#isDirty = pending.length > 0;
     const unknown = { revision: 0, version: '0:0', createdAt: savedAt, updatedAt: savedAt, updatedBy: '', message: '' };
     return settings.map(({ namespace, token, entries: list }) => {

@@ -11,12 +11,12 @@ export interface Setting {
 
 export interface NamespaceSettings {
   readonly namespace: string;
-  /** Version token of the state that was read; null if no answer had one. */
+  /** Version token of the state that was read; null if no response had one. */
   readonly token: string | null;
   readonly entries: ReadonlyMap<string, Setting>;
 }
 
-/** Settings of all namespaces, in the order in which they were asked for. */
+/** Settings of all namespaces, in the order in which they were requested. */
 export type Settings = readonly NamespaceSettings[];
 
 /** Merges the settings of all namespaces. If several have the same key, the last namespace wins. */

@@ -54,7 +54,7 @@ export function logStatus(view: View, closed: AbortSignal, onNotice: (text: stri
   let timer: NodeJS.Timeout | undefined;
   const log = (): void => {
     const { error } = view;
-    // The view reports no change of the cause, so an outage is looked at until it ends.
+    // The view reports no change of the cause, so an outage is polled until it ends.
     clearTimeout(timer);
     timer = error === null || closed.aborted ? undefined : setTimeout(log, staleMs).unref();
     if (closed.aborted || (error === null ? logged.size === 0 : logged.has(kindOf(error)))) return;

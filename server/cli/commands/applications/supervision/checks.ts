@@ -14,7 +14,7 @@ const startingMs = 500;
 /** A step of the system's clock must not end a grace period or a minimum uptime. */
 export const monotonic: Environment = { ...systemEnvironment, now: () => performance.now() };
 
-/** Returns the fault of the first probe that fails. */
+/** Returns the failure of the first probe that fails. */
 export async function probe(probes: readonly Action[], variables: Variables, signal: AbortSignal): Promise<Fault | null> {
   for (const one of probes) {
     const fault = await one({ variables, timeoutMs: HEALTH_CHECK_MS, signal });

@@ -82,7 +82,7 @@ export interface DriverOptions extends Supervision {
 /** Pauses before a failed write or reload is retried. */
 const retryMsMin = 1000;
 const retryMsMax = 60_000;
-/** Failed checks with which any program may start. The cluster is told only of further ones. */
+/** Failed checks with which any program may start. Only further ones are reported to the cluster. */
 const startFailuresMax = 5;
 /** Time after a change in which a failure is logged together with it. */
 const recentMs = 300_000;
@@ -166,7 +166,7 @@ export class Driver {
     return this.#exited.promise;
   }
 
-  /** Resolves when a shutdown has been judged. */
+  /** Resolves when the supervisor has decided whether a shutdown counts as a failure of the values. */
   get left(): Promise<void> {
     return this.#left.promise;
   }

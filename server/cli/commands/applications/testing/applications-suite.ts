@@ -88,7 +88,7 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
   }
 
   describe('run', () => {
-    test('gives programs in any language their settings, and starts them anew when these change', async () => {
+    test('gives programs in any language their settings, and restarts them when these change', async () => {
       await settings({ greeting: 'hello world' });
       // Each program runs below a shell. The third one holds a port, which the next program needs.
       writeFileSync(path('shell'), 'echo "$GREETING" >> "$FOLDER/sh.out"; while :; do sleep 0.1; done');
@@ -200,7 +200,7 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
       expect(first.said()).toContain('the program exited with code 1');
     });
 
-    test('hands on what it should, and nothing else', async () => {
+    test('passes on the selected variables, and nothing else', async () => {
       await settings({ path: '/evil', 'ld/preload': '/evil.so', 'db/url': 'postgres://', user: 'confman', big: 'x' });
       const { status, said } = start(
         ['run', '-n', namespace, '--keep', '--prefix', '', '--map', 'DATABASE_URL=db/url', '--only', '*', '--', '/usr/bin/env'],
@@ -213,7 +213,7 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
       expect(said()).not.toMatch(/evil|CONFMAN_KEY|DB_URL/);
     });
 
-    test('renders files for its program, and tells it by a signal when they change', async () => {
+    test('renders files for its program, and notifies it by a signal when they change', async () => {
       await settings({ port: '1' });
       writeFileSync(path('run.liquid'), 'port={{ config.port }}');
       const script = `trap 'cat "$FOLDER/run.conf" >> "$FOLDER/hup.out"' HUP; cat "$FOLDER/run.conf" >> "$FOLDER/hup.out"; while :; do sleep 0.05; done`;
@@ -290,7 +290,7 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
       await vi.waitFor(() => expect(run.said().match(/wrote .*late\.conf/g), run.said()).toHaveLength(2), POLL);
     });
 
-    test('shows what it would change, writes once, and finishes a command that an end has cut off', async () => {
+    test('shows what it would change, writes once, and reruns a command that did not succeed in the last run', async () => {
       await settings({ port: '1' });
       writeFileSync(path('once.liquid'), 'port {{ config.port }}\n');
       const check = start(['render', '-n', namespace, '--check', 'once.liquid:once.conf']);

@@ -117,7 +117,7 @@ export interface ClusterSecrets {
 }
 
 /**
- * Returns the secrets of the cluster. At the first start they are generated, or taken from `given`, and kept. Later starts use the kept
+ * Returns the secrets of the cluster. At the first start they are generated, or taken from `given`, and stored. Later starts use the stored
  * ones.
  */
 export function ensureSecrets(

@@ -27,7 +27,7 @@ async function node(id: string, fault: string | null): Promise<Starting> {
 
 const never = new AbortController().signal;
 
-test('goes on without a node that has lost its disk, and says why', async () => {
+test('continues without a node that has lost its disk, and says why', async () => {
   const nodes = [await node('n1', null), await node('n2', 'wiped-node: this data directory is empty'), await node('n3', null)];
   expect(await untilReady(nodes, { firstMsMax: 60_000, othersMsMax: 500 }, never)).toEqual([
     { id: 'n2', reason: 'n2 is still not ready: replica: wiped-node: this data directory is empty (log: n2.log)' },
@@ -35,7 +35,7 @@ test('goes on without a node that has lost its disk, and says why', async () => 
   await expect(untilReady(nodes, { firstMsMax: 500, othersMsMax: null }, never)).rejects.toThrow('n2 is still not ready: replica: wiped');
 });
 
-test('does not go on when no node is ready', async () => {
+test('does not continue when no node is ready', async () => {
   const nodes = [await node('n1', 'no leader known'), await node('n2', 'no leader known')];
   await expect(untilReady(nodes, { firstMsMax: 500, othersMsMax: 1 }, never)).rejects.toThrow(
     'is still not ready: replica: no leader known',

@@ -65,7 +65,7 @@ async function failOnExit(child: Starting): Promise<never> {
   );
 }
 
-/** Resolves with null when the node is ready, and with the reason why not when the others are enough. */
+/** Resolves with null when the node is ready, or with the reason why it is not once `othersMsMax` has passed. */
 async function pollUntilReady(http: NodeFetch, child: Starting, signal: AbortSignal, onReady: () => void): Promise<UnreadyNode | null> {
   let reason = 'it does not respond';
   for (;;) {
@@ -76,7 +76,7 @@ async function pollUntilReady(http: NodeFetch, child: Starting, signal: AbortSig
     }
     // All nodes share the key file, so waiting does not help if only this check fails.
     if (/^encryption: [^;]*$/.test(state)) throw new CommandError(`${child.node.id} cannot decrypt its data (${state})`);
-    // The answer to a question that was called off says nothing about the node.
+    // The result of an aborted request says nothing about the node.
     if (!signal.aborted) reason = state;
     else if (signal.reason === 'interrupt') throw new CommandError('interrupted');
     else {

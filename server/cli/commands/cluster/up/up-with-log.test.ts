@@ -35,7 +35,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
   }
   const logs = (name: string): string => server.sql(`SELECT count(*) FROM confman_log WHERE name = '${name}'`);
 
-  test('begins the log at the first start, and remembers where it is', async () => {
+  test('creates the log at the first start, and remembers where it is', async () => {
     const env = { CONFMAN_CLUSTER_NAME: 'first' };
     expect(await up('data', ['--log', server.url], env)).toMatchObject({ code: 0, stderr: '' });
     expect(logs('first')).toBe('1');
@@ -45,7 +45,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     expect(started.join()).not.toContain('--initial-cluster');
   });
 
-  test('takes no log of another cluster without the key that this has', async () => {
+  test("refuses the log of an existing cluster without that cluster's key", async () => {
     const env = { CONFMAN_CLUSTER_NAME: 'second' };
     await up('data', ['--log', server.url], env);
     for (let time = 0; time < 2; time += 1) {
@@ -58,7 +58,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     expect(await up('other', ['--log', server.url], { ...env, CONFMAN_ADMIN_KEY: key })).toMatchObject({ code: 0, stderr: '' });
   });
 
-  test('says what is wrong when the database does not answer', async () => {
+  test('says what is wrong when the database does not respond', async () => {
     const failed = await up('data', ['--log', 'postgres://confman@localhost/postgres?host=/nowhere'], {});
     expect(failed.code).toBe(1);
     expect(failed.stderr).toMatch(/the log was not created: .*\/nowhere/);

@@ -126,7 +126,7 @@ describe('up', () => {
     await new Promise((resolve) => holder.close(resolve));
   });
 
-  test('hands its settings file on to the nodes', async () => {
+  test('passes its settings file on to the nodes', async () => {
     const file = join(bed.cwd, 'up.yaml');
     writeFileSync(file, 'nodes: 1\nmax-value-bytes: 2MiB\n');
     expect((await startAndStop(['--config', file], { CONFMAN_CONFIG: 'other.yaml' })).stdout).toContain('1 node,');
@@ -192,7 +192,7 @@ describe('up', () => {
   });
 });
 
-describe('the shape of a kept cluster', () => {
+describe('the shape of an existing cluster', () => {
   test('does not change by a flag', () => {
     const nothing = { nodes: null, port: null, log: [] };
     const directory = join(bed.cwd, 'kept');

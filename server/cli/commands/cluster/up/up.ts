@@ -32,7 +32,9 @@ async function signInLink(nodeUrl: string, adminKey: string): Promise<string | n
 }
 
 const readyMsMax = 120_000;
-/** How long the other nodes are waited for when one is ready. A node with a lost or damaged disk is not ready before somebody helps it. */
+/**
+ * How long the other nodes are waited for when one is ready. A node with a lost or damaged disk is not ready before somebody repairs it.
+ */
 const othersMsMax = 20_000;
 const stopMsMax = 20_000;
 

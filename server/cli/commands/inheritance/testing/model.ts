@@ -93,7 +93,7 @@ class Run {
 
     const stored = this.#stored();
     check('the stored entries', stored.entries, model.entries);
-    // Later steps can find further faults.
+    // Later steps can find further violations.
     model.entries = stored.entries;
     if (name.startsWith('apply')) this.#checkOrder(before);
     const during = this.#sightings;
@@ -102,7 +102,7 @@ class Run {
     for (const [reader, values] of settled) this.#compare(reader, values ?? { failed: 'to read' }, [model]);
   }
 
-  /** Reads while a group of the late node has none of the operation. */
+  /** Reads while a group of the lagging node has none of the operation. */
   async #lag(group: string, operate: () => Promise<unknown>): Promise<void> {
     const late = this.#bed.apis.cluster.engine('n3');
     late.holdApply(true, group);
@@ -176,7 +176,7 @@ class Run {
   }
 }
 
-/** @returns the promises that were broken */
+/** @returns the violations that were found */
 export async function runModel(bed: ShardsFixture, seed: number, steps: number): Promise<readonly string[]> {
   const run = new Run(bed, seed);
   await run.start();

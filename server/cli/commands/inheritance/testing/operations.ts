@@ -17,7 +17,7 @@ export interface World {
   readonly cli: (...words: string[]) => Promise<Ended>;
   /** Becomes the expected state. */
   readonly model: Reference;
-  /** Records a broken promise. */
+  /** Records a violation unless the values are equal. */
   readonly check: (what: string, actual: unknown, expected: unknown) => void;
 }
 
